@@ -78,9 +78,9 @@ impl<N: Node> Simulation<N> {
     /// Returns how long `work` takes, and how many more messages and syncs it causes than an equally long idle period
     /// after it. This includes what nodes do in the following second, such as sending acknowledgments.
     pub fn cost_of(&mut self, work: impl FnOnce(&mut Self)) -> Cost {
-        let (start, before) = (self.world.now, self.world.totals());
+        let (start, before) = (self.world.now(), self.world.totals());
         work(self);
-        let taken = self.world.now - start;
+        let taken = self.world.now() - start;
         let window = (taken + micros(AFTERMATH)).next_multiple_of(micros(WINDOW));
         self.pass_until(start + window);
         let busy = self.world.totals();
@@ -110,9 +110,9 @@ impl<N: Node> Simulation<N> {
             for number in 0..CALLS {
                 // Regular gaps could always hit the same phase of a timer.
                 sim.run_for(Duration::from_micros(random.within(20_000..70_000)));
-                let start = sim.world.now;
+                let start = sim.world.now();
                 sim.complete(node, [request(number.into())], is_success);
-                waited += sim.world.now - start;
+                waited += sim.world.now() - start;
             }
         });
         let [messages, syncs, millis] =

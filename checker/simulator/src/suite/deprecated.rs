@@ -13,10 +13,10 @@ impl<N: Node> Scenario<N> {
     #[deprecated(note = "use `state_is_bounded_at`, which does not depend on the names of fields")]
     pub fn state_size(mut self, bytes: usize) -> Self {
         self.after_check = Some(Box::new(move |sim| {
-            let sizes = sim.world.printed_sizes().into_iter().enumerate();
+            let sizes = sim.world.inspect().printed_sizes().into_iter().enumerate();
             let largest = sizes.rev().max_by_key(|(_, size)| *size);
             if let Some((node, size)) = largest.filter(|(_, size)| *size > bytes) {
-                let node = sim.world.name(NodeId::new(node));
+                let node = sim.world.nodes.name(NodeId::new(node));
                 panic_any(AlwaysBroken {
                     // It is not one of the scenario's `always` promises.
                     index: usize::MAX,

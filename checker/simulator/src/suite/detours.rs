@@ -137,13 +137,13 @@ impl<N: Node> Detours<N> {
         operations: &[Operation],
         scenario: &dyn Fn(&mut Simulation<N>),
     ) {
-        sim.world.leave_at(detour.at.as_micros());
+        sim.world.scheduler.leave_at(detour.at.as_micros());
         if let Err(panic) = catch_unwind(AssertUnwindSafe(|| scenario(sim)))
             && !panic.is::<Leaving>()
         {
             resume_unwind(panic);
         }
-        sim.world.begin_detour();
+        sim.world.scheduler.begin_detour();
         let mut mended = Some(detour.mended);
         let calls = operations
             .iter()
@@ -163,8 +163,8 @@ impl<N: Node> Detours<N> {
         if mended.is_some() {
             sim.world.end_script();
         }
-        while sim.world.now < sim.world.late_until() {
-            sim.pass_until(sim.world.late_until());
+        while sim.world.now() < sim.world.scheduler.late_until() {
+            sim.pass_until(sim.world.scheduler.late_until());
         }
         sim.world.end_detour();
         sim.world.random = combine(sim.world.random, detour.random.into());

@@ -24,7 +24,7 @@ pub(super) fn history_of<N: Node>(
     let mut records: Vec<CallRecord<N::Request, N::Response>> = Vec::new();
     for call in calls {
         let Some(called) = call.called else { continue };
-        if call.client == UNSEEN || call.node.index() >= world.node_count() {
+        if call.client == UNSEEN || call.node.index() >= world.nodes.count() {
             continue;
         }
         let outcome = match &call.status {
@@ -44,5 +44,5 @@ pub(super) fn history_of<N: Node>(
             outcome,
         });
     }
-    History::new(records).with_names(world.names())
+    History::new(records).with_names(world.nodes.names().clone())
 }

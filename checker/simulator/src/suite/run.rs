@@ -73,9 +73,9 @@ impl<N: Node> Ready<N> {
     fn play(&self, sim: &mut Simulation<N>, input: &Input) {
         self.start(&mut sim.world, input);
         if let Some(before) = self.settings.warm_up.checked_sub(1) {
-            let eventful = sim.world.eventful.take();
+            let eventful = sim.world.observers.eventful.take();
             sim.pass_until(before);
-            sim.world.eventful = eventful.map(|_| Eventful::default());
+            sim.world.observers.eventful = eventful.map(|_| Eventful::default());
         }
         // A board only replays plans, so this keeps the nemesis out of the book's modules.
         if !cfg!(target_family = "wasm")
@@ -91,13 +91,15 @@ impl<N: Node> Ready<N> {
                 seed,
             )
             .run(pattern);
-            sim.world.nemesis_ended = Some(sim.world.now);
-            sim.pass_until(sim.world.now);
+            sim.world.phases.nemesis_ended = Some(sim.world.now());
+            sim.pass_until(sim.world.now());
         }
         if let Some(at) = input.check_at {
             sim.pass_until(at.as_micros());
         }
-        if self.is_standard() && (input.check_at.is_some() || sim.world.nemesis_ended.is_some()) {
+        if self.is_standard()
+            && (input.check_at.is_some() || sim.world.phases.nemesis_ended.is_some())
+        {
             Self::check_if_stuck(sim);
         }
         self.finish(sim);
@@ -106,9 +108,9 @@ impl<N: Node> Ready<N> {
     /// Checks the responses so far if the waiting calls take long. Nodes that have given a wrong
     /// response often go on to exchange messages forever, which would bury it.
     fn check_if_stuck(sim: &mut Simulation<N>) {
-        let last_event = sim.world.events + STUCK_EVENTS;
-        while sim.world.has_unfinished_calls() && sim.step(u64::MAX) {
-            if sim.world.events >= last_event {
+        let last_event = sim.world.scheduler.events() + STUCK_EVENTS;
+        while sim.world.clients.have_unfinished_calls() && sim.step(u64::MAX) {
+            if sim.world.scheduler.events() >= last_event {
                 return sim.check_promises();
             }
         }
@@ -131,27 +133,27 @@ impl<N: Node> Ready<N> {
         if !sim.has_invariants() {
             sim.world.run_calls();
         } else {
-            while sim.world.has_unfinished_calls() && sim.step(u64::MAX) {}
+            while sim.world.clients.have_unfinished_calls() && sim.step(u64::MAX) {}
         }
         sim.world.end_workload();
-        if let Some(end) = sim.world.silent_until() {
-            sim.world.waited_until = Some(end);
-            sim.pass_until(end.max(sim.world.now));
+        if let Some(end) = sim.world.observers.history.silent_until() {
+            sim.world.phases.waited_until = Some(end);
+            sim.pass_until(end.max(sim.world.now()));
         }
-        let at = (sim.world.now, sim.world.calls().len());
+        let at = (sim.world.now(), sim.world.calls().len());
         sim.world.inspected.set(false);
         #[cfg(feature = "play")]
         {
-            sim.world.is_checking = true;
+            sim.world.phases.is_checking = true;
         }
-        if let Some(sightings) = &mut sim.world.sightings {
+        if let Some(sightings) = &mut sim.world.observers.sightings {
             sightings.is_checking = true;
         }
         (self.check)(sim);
         if self.contract.is_some() {
             sim.check_promises();
         }
-        if (sim.world.now, sim.world.calls().len()) != at {
+        if (sim.world.now(), sim.world.calls().len()) != at {
             sim.world.inspected.set(true);
         }
     }
@@ -281,24 +283,26 @@ impl<N: Node> Experiment for Ready<N> {
             ),
             always,
         );
-        sim.world.lies.clone_from(&self.lies);
-        sim.world.request_adapter = settings.before_sending.as_ref().map(|create| create());
-        sim.world.slow_links.tolerated = settings.tolerated_delay;
+        sim.world.nodes.liars.lies.clone_from(&self.lies);
+        sim.world.clients.adapter = settings.before_sending.as_ref().map(|create| create());
+        sim.world.network.slow_links.tolerated = settings.tolerated_delay;
         sim.contract.clone_from(&self.contract);
         if self.contract.is_some() {
-            sim.world.start_fault_log();
+            sim.world
+                .observers
+                .start_fault_log(&sim.world.nodes, sim.world.scheduler.now());
         }
-        sim.world.shown_peeks.clone_from(&watch.shown_peeks);
+        sim.world.clients.shown_peeks.clone_from(&watch.shown_peeks);
         if watch.verbatim {
-            sim.world.record_verbatim();
+            sim.world.observers.record_verbatim();
         } else if settings.has_long_calls {
-            sim.world.record_long_calls();
+            sim.world.observers.record_long_calls();
         }
         if let Some(since) = watch.sightings {
             sim.world.sight_from(since);
         }
         if let Some(positions) = &watch.targets {
-            sim.world.watch_targets(positions.clone());
+            sim.world.observers.watch_targets(positions.clone());
         }
         // A statement may share memory with its node, which would change the node's measured size.
         if !watch.state {
@@ -319,8 +323,10 @@ impl<N: Node> Experiment for Ready<N> {
                 self.start(&mut sim.world, input);
                 sim.world.run_calls();
                 sim.run_for(AFTERWARDS);
-                contents = watch.contents_of.map(|node| sim.world.contents(node));
-                return (0, sim.world.weigh());
+                contents = watch
+                    .contents_of
+                    .map(|node| sim.world.inspect()[NodeId::new(node)].contents());
+                return (0, sim.world.nodes.weigh());
             }
             self.play(&mut sim, input);
             let seen = self.witnesses.iter().enumerate();
@@ -335,12 +341,12 @@ impl<N: Node> Experiment for Ready<N> {
         if let Some(contract) = &self.contract {
             ignored::learn_refusal(&|| contract.clients.first_refusal(&sim.world));
         }
-        let is_outside_contract = (result.is_err() || sim.world.conflict.is_some())
+        let is_outside_contract = (result.is_err() || sim.world.assertions.conflict().is_some())
             && self.contract.as_ref().is_some_and(|contract| {
                 !(contract.assumption)(&sim) || !contract.clients.keeps_rates(&sim.world)
             });
         if is_outside_contract {
-            sim.world.conflict = None;
+            sim.world.assertions.take_conflict();
         }
         match result {
             Ok((witnessed, held)) => Outcome {
@@ -352,7 +358,11 @@ impl<N: Node> Experiment for Ready<N> {
             },
             Err(_) if is_outside_contract => finish(sim.world, None),
             Err(caught) => {
-                let failure = classify(caught, sim.world.inside.is_some(), &self.settings.suite);
+                let failure = classify(
+                    caught,
+                    sim.world.nodes.inside().is_some(),
+                    &self.settings.suite,
+                );
                 // A chart would hide the callback that panicked, or that broke an invariant.
                 let is_asserted = matches!(failure.cause, Cause::Assertion(..));
                 Outcome {
@@ -418,7 +428,7 @@ impl<N: Node> Explorable for Exploration<'_, N> {
         let mut sim = Simulation::new(*world, Rc::clone(&scenario.always));
         sim.contract.clone_from(&scenario.contract);
         let failure = catch(|| scenario.finish(&mut sim)).err().map(|caught| {
-            let inside = sim.world.inside.is_some();
+            let inside = sim.world.nodes.inside().is_some();
             classify(caught, inside, &scenario.settings.suite)
         });
         (Box::new(sim.world), failure)
@@ -495,10 +505,10 @@ pub(crate) fn world(
         },
     });
     if let Some(notice) = settings.connection_notice {
-        world.use_connections(notice);
+        world.network.use_connections(world.nodes.count(), notice);
     }
     if settings.tears_writes(input.detour.is_some()) {
-        world.allow_torn_writes();
+        world.nodes.allow_torn_writes(input.random);
     }
     world
 }
@@ -522,8 +532,12 @@ fn nemesis_plan(world: &mut World, input: &Input, size_fault: Option<Fault>) -> 
     Some(Box::new(Input {
         random: input.random,
         operations: operations.collect(),
-        faults: FaultChoice::Given([size_fault.as_slice(), &world.standing().happened].concat()),
-        check_at: Some(Time::from_micros(world.nemesis_ended.unwrap_or(world.now))),
+        faults: FaultChoice::Given(
+            [size_fault.as_slice(), world.observers.history.happened()].concat(),
+        ),
+        check_at: Some(Time::from_micros(
+            world.phases.nemesis_ended.unwrap_or(world.now()),
+        )),
         detour: None,
     }))
 }
@@ -534,31 +548,31 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
     let text = failure.as_ref().map(|failure| failure.text.clone());
     let blame = Blame::take(text.as_deref());
     let mut outcome = Outcome {
-        conflict: world.conflict.take(),
+        conflict: world.assertions.take_conflict(),
         blamed_peeks: blame
             .as_ref()
-            .map_or_else(Vec::new, |it| world.blamed_peeks(it)),
-        happened: world.standing().happened.clone(),
-        scripted: world.standing().scripted.clone(),
-        kinds: world.standing().kinds,
-        nodes: world.node_count(),
+            .map_or_else(Vec::new, |it| world.clients.blamed_peeks(it)),
+        happened: world.observers.history.happened().to_vec(),
+        scripted: world.observers.history.scripted().to_vec(),
+        kinds: world.observers.history.kinds(),
+        nodes: world.nodes.count(),
         calls: world.calls().len() as u64,
-        fingerprint: world.fingerprint,
-        events: world.events,
-        data_work: world.data_work(),
-        node_time: world.now.saturating_mul(world.node_count() as u64),
-        waited_until: world.waited_until.map(Time::from_micros),
-        overrun: world.overrun,
-        outage_limit: world.outage_limit(),
-        messages: world.messages,
-        spent: world.spent,
+        fingerprint: world.observers.fingerprint(),
+        events: world.scheduler.events(),
+        data_work: world.meter.data_work(),
+        node_time: world.now().saturating_mul(world.nodes.count() as u64),
+        waited_until: world.phases.waited_until.map(Time::from_micros),
+        overrun: world.meter.overrun(),
+        outage_limit: world.meter.limits().outage,
+        messages: world.network.messages(),
+        spent: world.phases.spent,
         held: Vec::new(),
         contents: None,
         witnessed: 0,
-        keys: std::mem::take(&mut world.keys),
-        eventful: world.eventful.take(),
+        keys: world.observers.take_keys(),
+        eventful: world.observers.eventful.take(),
         targets: world.take_targets(),
-        sightings: world.sightings.take(),
+        sightings: world.observers.sightings.take(),
         table: Vec::new(),
         chart: None,
         replay: None,

@@ -10,9 +10,10 @@ use std::panic::panic_any;
 
 use formats::assertion::{self, BrokenAssertion, Form, Mode};
 
-use super::World;
+use super::nodes::Nodes;
+use super::scheduler::Scheduler;
 use crate::basics::panics::tidy;
-use crate::node::context::Action;
+use crate::node::context::{Action, Own};
 use crate::node::statement::{Claim, MOST_STATEMENTS, Statement};
 use crate::{NodeId, Time};
 
@@ -56,7 +57,7 @@ struct Made {
 
 /// What the nodes of a run have stated, by subject.
 #[derive(Default)]
-pub(super) struct Assertions {
+struct Assertions {
     binding: BTreeMap<u64, Made>,
     /// For each node, the statements since its last send or reply.
     pending: Vec<BTreeMap<u64, Made>>,
@@ -67,6 +68,43 @@ pub(super) struct Assertions {
 type Checked<T> = Result<T, Box<Conflict>>;
 
 impl Assertions {
+    /// Adds the statements of a callback. Those before its last send or reply become binding.
+    fn add_callback(
+        &mut self,
+        node: NodeId,
+        callback: Option<usize>,
+        nodes: &mut Nodes,
+        scheduler: &Scheduler,
+    ) -> Checked<()> {
+        let (is_liar, liars) = (nodes.liars.contains(node), nodes.liars.count());
+        let own = &mut nodes[node].own;
+        if is_liar {
+            own.statements.list.clear();
+        }
+
+        let mut last_output = own.actions.iter().rposition(Action::is_output);
+        for statement in own.statements.list.drain(..) {
+            if last_output
+                .take_if(|output| *output < statement.actions)
+                .is_some()
+            {
+                self.publish(node)?;
+            }
+            let made = Made {
+                statement,
+                node,
+                at: scheduler.now(),
+                event: scheduler.events(),
+                callback,
+            };
+            self.add(made, liars)?;
+        }
+        if last_output.is_some() {
+            self.publish(node)?;
+        }
+        Ok(())
+    }
+
     /// `liars` count toward every quorum, because they may claim anything.
     fn add(&mut self, new: Made, liars: usize) -> Checked<()> {
         let subject = new.statement.subject;
@@ -104,12 +142,6 @@ impl Assertions {
             }
         }
         Ok(())
-    }
-
-    pub fn forget_pending(&mut self, node: NodeId) {
-        if let Some(pending) = self.pending.get_mut(node.index()) {
-            pending.clear();
-        }
     }
 
     fn len(&self) -> usize {
@@ -166,30 +198,72 @@ fn conflict(form: Form, earlier: &[Made], last: &Made) -> Box<Conflict> {
     })
 }
 
-impl World {
-    /// Makes this run check assertions, unless they are off. An exploration never calls this: it
-    /// merges runs that reach the same state, whatever they have stated on the way.
-    pub fn enable_assertions(&mut self) {
-        for slot in &mut self.slots {
-            slot.own.statements.are_kept = MODE.get() != Mode::Off;
-            slot.own.statements.have_texts = self.recorder.is_some();
+/// Checks the assertions of a run.
+///
+/// Invariant: no two binding statements contradict each other. The first conflict ends the checking.
+#[derive(Default)]
+pub(crate) struct AssertionChecker {
+    /// What the nodes have stated, from their first statement until an assertion breaks.
+    known: Option<Box<Assertions>>,
+    conflict: Option<Box<Conflict>>,
+}
+
+/// Makes these nodes keep their statements, unless assertions are off.
+pub(super) fn enable(nodes: &mut Nodes, is_traced: bool) {
+    for slot in nodes.slots_mut() {
+        slot.own.statements.are_kept = MODE.get() != Mode::Off;
+        slot.own.statements.have_texts = is_traced;
+    }
+}
+
+impl AssertionChecker {
+    pub fn conflict(&self) -> Option<&Conflict> {
+        self.conflict.as_deref()
+    }
+
+    pub fn take_conflict(&mut self) -> Option<Box<Conflict>> {
+        self.conflict.take()
+    }
+
+    /// Returns whether the end of this node's callback needs a check. Even one without statements
+    /// can make earlier ones binding.
+    #[inline(always)]
+    pub(super) fn is_check_due(&self, own: &Own) -> bool {
+        !cfg!(target_family = "wasm") && (!own.statements.list.is_empty() || self.known.is_some())
+    }
+
+    /// Forgets the statements of a crashed node that were not binding yet.
+    pub(super) fn forget_pending(&mut self, node: NodeId) {
+        if let Some(known) = &mut self.known
+            && let Some(pending) = known.pending.get_mut(node.index())
+        {
+            pending.clear();
         }
     }
 
-    /// Checks the statements of a callback that has carried out these actions.
+    /// Checks the statements of a callback that has carried out its actions. `callback` is its number
+    /// in the trace.
     #[inline(never)]
-    pub(super) fn check_statements(&mut self, node: NodeId, actions: &[Action]) {
-        let mut known = self.assertions.take().unwrap_or_default();
-        known.pending.resize_with(self.slots.len(), BTreeMap::new);
-        let has_overflowed = self.slots[node.index()].own.statements.list.len() >= MOST_STATEMENTS;
+    pub(super) fn check(
+        &mut self,
+        node: NodeId,
+        callback: Option<usize>,
+        nodes: &mut Nodes,
+        scheduler: &Scheduler,
+    ) {
+        let mut known = self.known.take().unwrap_or_default();
+        known
+            .pending
+            .resize_with(nodes.slots().len(), BTreeMap::new);
+        let has_overflowed = nodes[node].own.statements.list.len() >= MOST_STATEMENTS;
 
-        self.conflict = self.add_statements(&mut known, node, actions).err();
+        self.conflict = known.add_callback(node, callback, nodes, scheduler).err();
         if self.conflict.is_none() && !has_overflowed && known.len() < MOST_STATEMENTS {
-            self.assertions = Some(known);
+            self.known = Some(known);
             return;
         }
 
-        for slot in &mut self.slots {
+        for slot in nodes.slots_mut() {
             slot.own.statements = Default::default();
         }
         if let Some(Conflict { assertion, .. }) = self.conflict.as_deref()
@@ -199,62 +273,9 @@ impl World {
                 name: assertion.name.clone(),
                 text: format!(
                     "An assertion is broken:\n{}",
-                    assertion.account(&self.names)
+                    assertion.account(nodes.names())
                 ),
             });
         }
-    }
-
-    /// Checks what a callback stated before it panicked, which often explains the panic. If that
-    /// ends the run, the failure is no longer inside the callback.
-    pub fn check_interrupted_callback(&mut self) {
-        let Some((node, callback)) = self.inside.take() else {
-            return;
-        };
-        if !self.slots[node.index()].own.statements.list.is_empty() {
-            self.check_statements(node, &[]);
-        }
-        self.inside = Some((node, callback));
-    }
-
-    fn add_statements(
-        &mut self,
-        known: &mut Assertions,
-        node: NodeId,
-        actions: &[Action],
-    ) -> Checked<()> {
-        let is_liar = self.is_liar(node);
-        let statements = &mut self.slots[node.index()].own.statements.list;
-        if is_liar {
-            statements.clear();
-        }
-
-        let mut last_output = actions
-            .iter()
-            .rposition(|action| matches!(action, Action::Send { .. } | Action::Reply { .. }));
-        let callback = self
-            .recorder
-            .as_ref()
-            .and_then(|recorder| recorder.callback);
-        for statement in statements.drain(..) {
-            if last_output
-                .take_if(|output| *output < statement.actions)
-                .is_some()
-            {
-                known.publish(node)?;
-            }
-            let made = Made {
-                statement,
-                node,
-                at: self.now,
-                event: self.events,
-                callback,
-            };
-            known.add(made, self.liars.len())?;
-        }
-        if last_output.is_some() {
-            known.publish(node)?;
-        }
-        Ok(())
     }
 }

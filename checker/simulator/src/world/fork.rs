@@ -1,26 +1,15 @@
 //! Treats a run in progress as one of many states: it can be stored, compared, and continued with any pending event.
 
-use std::any::Any;
 use std::rc::Rc;
 
 use formats::order::OrderBy;
 
-use super::calls::Clients;
-use super::lateness::Lateness;
-use super::meter::Meter;
-use super::queue::{Event, Place, Queue};
-use super::{Actor, Slot, Standing, Status, Weather, World};
+use super::clients::Clients;
+use super::nodes::{Copying, Slot};
+use super::scheduler::{Event, Place, Queue};
+use super::{Weather, World};
+use crate::NodeId;
 use crate::basics::random::{combine, mix};
-use crate::plan::{MessageKey, TimerKey};
-use crate::{NodeId, Time};
-
-/// How to copy and hash nodes of one type. The event loop does not know the type, so the code that does provides these
-/// functions.
-#[derive(Clone, Copy)]
-pub(crate) struct Copying {
-    pub copy: fn(&dyn Any) -> Box<dyn Actor>,
-    pub hash: fn(&dyn Any) -> u64,
-}
 
 /// A run at one point in time, which can be continued more than once. Parts that a step did not change are shared with
 /// the previous state.
@@ -29,10 +18,9 @@ pub(crate) struct State {
     queue: Queue,
     clients: Rc<Clients>,
     now: u64,
-    timers: u32,
+    last_timer_id: u32,
     fingerprint: u64,
     messages: u64,
-    calls_changed: u64,
 }
 
 /// A node at one point in time, with a hash of its complete state.
@@ -85,62 +73,70 @@ impl World {
     /// Stores the current state. `before` is the state from which this run continued, and the node that the step since
     /// then affected, if any. That node goes back to `before`, which saves a copy.
     pub fn keep(&mut self, copying: Copying, before: Option<(&State, Option<NodeId>)>) -> State {
-        let slots = self.slots.iter_mut().enumerate().map(|(index, slot)| {
-            let slot = match before {
-                None => slot.copy(copying),
-                Some((state, Some(touched))) if touched.index() == index => {
-                    let mut slot = std::mem::replace(slot, state.slots[index].slot.copy(copying));
-                    slot.own.actions = Vec::new();
-                    slot
-                }
-                Some((state, _)) => return Rc::clone(&state.slots[index]),
-            };
-            let digest = slot.digest(copying);
-            Rc::new(Kept { slot, digest })
-        });
+        let slots = self
+            .nodes
+            .slots_mut()
+            .iter_mut()
+            .enumerate()
+            .map(|(index, slot)| {
+                let slot = match before {
+                    None => slot.copy(copying),
+                    Some((state, Some(touched))) if touched.index() == index => {
+                        let mut slot =
+                            std::mem::replace(slot, state.slots[index].slot.copy(copying));
+                        slot.own.actions = Vec::new();
+                        slot
+                    }
+                    Some((state, _)) => return Rc::clone(&state.slots[index]),
+                };
+                let digest = slot.digest(copying);
+                Rc::new(Kept { slot, digest })
+            });
         State {
             slots: slots.collect(),
-            queue: self.queue.clone(),
+            queue: self.scheduler.queue.clone(),
             clients: match before {
-                Some((state, _)) if state.calls_changed == self.calls_changed => {
+                Some((state, _)) if state.clients.changes() == self.clients.changes() => {
                     Rc::clone(&state.clients)
                 }
-                _ => Rc::new(self.clients.clone()),
+                _ => Rc::new(self.clients.save()),
             },
-            now: self.now,
-            timers: self.timers,
-            fingerprint: self.fingerprint,
-            messages: self.messages,
-            calls_changed: self.calls_changed,
+            now: self.now(),
+            last_timer_id: self.nodes.last_timer_id(),
+            fingerprint: self.observers.fingerprint(),
+            messages: self.network.messages(),
         }
     }
 
     /// Goes back to a state, whatever happened since.
     pub fn go_back(&mut self, state: &State, copying: Copying) {
-        for (slot, kept) in self.slots.iter_mut().zip(&state.slots) {
-            *slot = kept.slot.copy(copying);
-        }
-        self.network.weather = Weather::Calm;
-        self.network.mend_all();
-        self.standing = Standing::default();
-        self.lateness = None;
-        self.paused = 0;
-        self.events = 0;
-        self.meter = Meter::start();
-        // Invalidate this, because the calls of another state may have changed the same number of times.
-        self.calls_changed = u64::MAX;
+        self.nodes
+            .restore(state.slots.iter().map(|kept| kept.slot.copy(copying)));
+        self.network.set_weather(Weather::Calm);
+        self.network.partitions.mend_all();
+        self.observers.history.reset();
+        self.plan.reset();
+        self.scheduler.reset_event_count();
+        self.meter.restart();
+        // The calls of another state may have changed the same number of times, which `step_back` would miss.
+        self.clients.restore(&state.clients);
         self.step_back(state, copying, None);
     }
 
     /// Goes from one state, which the run is in, to another. Neighbors in a search share most of their parts.
     pub fn switch(&mut self, from: &State, to: &State, copying: Copying) {
-        for (slot, (from, to)) in self.slots.iter_mut().zip(from.slots.iter().zip(&to.slots)) {
+        for (slot, (from, to)) in self
+            .nodes
+            .slots_mut()
+            .iter_mut()
+            .zip(from.slots.iter().zip(&to.slots))
+        {
             if !Rc::ptr_eq(from, to) {
                 *slot = to.slot.copy(copying);
             }
         }
         if !Rc::ptr_eq(&from.clients, &to.clients) {
-            self.calls_changed = u64::MAX;
+            self.clients.restore(&to.clients);
         }
         self.step_back(to, copying, None);
     }
@@ -148,26 +144,24 @@ impl World {
     /// Goes back to the state before the latest step, which affected one node or none.
     pub fn step_back(&mut self, state: &State, copying: Copying, touched: Option<NodeId>) {
         if let Some(node) = touched {
-            self.slots[node.index()] = state.slots[node.index()].slot.copy(copying);
+            self.nodes[node] = state.slots[node.index()].slot.copy(copying);
         }
-        self.queue.clone_from(&state.queue);
-        if self.calls_changed != state.calls_changed {
-            self.clients.clone_from(&state.clients);
+        if self.clients.changes() != state.clients.changes() {
+            self.clients.restore(&state.clients);
         }
-        self.now = state.now;
-        self.timers = state.timers;
-        self.fingerprint = state.fingerprint;
-        self.messages = state.messages;
-        self.calls_changed = state.calls_changed;
-        self.inside = None;
+        self.scheduler.rewind(state.now, &state.queue);
+        self.nodes.rewind(state.last_timer_id);
+        self.observers.rewind(state.fingerprint);
+        self.network.rewind(state.messages);
     }
 
     /// Returns whether the latest step, which delivered a message to this node, changed nothing except that the message
     /// is gone.
     pub fn did_nothing(&self, node: NodeId, before: &State, copying: Copying) -> bool {
         let kept = &before.slots[node.index()];
-        (self.messages, self.calls_changed) == (before.messages, before.calls_changed)
-            && self.slots[node.index()].digest(copying) == kept.digest
+        (self.network.messages(), self.clients.changes())
+            == (before.messages, before.clients.changes())
+            && self.nodes[node].digest(copying) == kept.digest
     }
 
     /// Returns a hash of everything that the future of the run depends on, and of nothing else: not of the time, and
@@ -175,7 +169,8 @@ impl World {
     /// 10⁻⁷. It is a sum, so that the change of one part does not depend on the others.
     pub fn digest(&self, copying: Copying, before: Option<(&State, Option<NodeId>)>) -> u64 {
         let slots = self
-            .slots
+            .nodes
+            .slots()
             .iter()
             .enumerate()
             .fold(0_u64, |sum, (index, slot)| {
@@ -189,6 +184,7 @@ impl World {
             });
         // The order in which two messages were sent makes no difference to what can happen to them.
         let messages = self
+            .scheduler
             .queue
             .waiting()
             .fold(0_u64, |sum, (_, event)| match event {
@@ -200,34 +196,12 @@ impl World {
             });
         slots
             .wrapping_add(messages)
-            .wrapping_add(self.digest_of_calls())
-    }
-
-    /// Returns a hash of everything about the calls that a check can see: which were made, the outcome of each, and
-    /// which had been answered before which others began.
-    pub fn digest_of_calls(&self) -> u64 {
-        let calls = self.calls();
-        calls.iter().fold(0, |digest, call| {
-            let status = match &call.status {
-                Status::Pending => 1,
-                Status::Unreachable => 2,
-                Status::Unknown => 3,
-                Status::Answered { response, .. } => combine(4, response.fingerprint()),
-            };
-            let before = call.called.map_or(0, |called| {
-                let others = calls.iter().enumerate();
-                others.fold(1, |before, (index, other)| match &other.status {
-                    Status::Answered { at, .. } if *at < called => combine(before, index as u64),
-                    _ => before,
-                })
-            });
-            combine(digest, combine(status, before))
-        })
+            .wrapping_add(self.clients.digest())
     }
 
     /// Returns the events that can happen next, in the order in which they would happen by themselves.
     pub fn pending(&self) -> Vec<(Place, Pending)> {
-        let waiting = self.queue.waiting();
+        let waiting = self.scheduler.queue.waiting();
         let mut pending = Vec::with_capacity(waiting.size_hint().0);
         waiting.for_each(|(place, event)| {
             pending.extend(self.choice(event).map(|event| (place, event)))
@@ -238,14 +212,14 @@ impl World {
 
     /// Returns the event with this number, if it is still pending.
     pub fn waiting(&self, sequence: u64) -> Option<(Place, Pending)> {
-        let mut waiting = self.queue.waiting();
+        let mut waiting = self.scheduler.queue.waiting();
         let (place, event) = waiting.find(|(place, _)| place.sequence == sequence)?;
         Some((place, self.choice(event)?))
     }
 
     /// Returns the first client that gives up by then.
     pub fn next_giving_up(&self, until: u64) -> Option<Place> {
-        let waiting = self.queue.waiting();
+        let waiting = self.scheduler.queue.waiting();
         let giving_up = waiting.filter(|(place, event)| {
             place.at <= until
                 && matches!(event, Event::GiveUp { .. })
@@ -264,132 +238,30 @@ impl World {
             }),
             Event::Timer { node, id } => {
                 // A timer that was canceled or replaced in the meantime has no effect.
-                let running = &self.slots[node.index()].timers;
                 let (node, id) = (*node, *id);
-                running
-                    .iter()
-                    .any(|timer| timer.id == id)
-                    .then_some(Pending::Timer { node, id })
+                self.nodes[node]
+                    .timers
+                    .get(id)
+                    .map(|_| Pending::Timer { node, id })
             }
             Event::Ask { call } => Some(Pending::Call {
                 call: *call,
                 node: self.calls()[*call].node,
             }),
-            Event::GiveUp { call } => {
-                matches!(self.calls()[*call].status, Status::Pending).then_some(Pending::GivingUp)
-            }
+            Event::GiveUp { call } => self.calls()[*call]
+                .is_pending()
+                .then_some(Pending::GivingUp),
             Event::Begin { .. } | Event::End { .. } | Event::Restart { .. } => None,
             // A scenario with connections cannot be explored.
             Event::Arrive { .. } | Event::Disconnect { .. } => None,
         }
     }
 
-    /// Returns whether this timer can be the next one to fire on its node. A timer that was set earlier, for the same
-    /// time or less, fires earlier, however fast or slow the clock is.
-    pub fn may_fire(&self, node: NodeId, id: u32) -> bool {
-        let timers = &self.slots[node.index()].timers;
-        let this = timers.iter().find(|timer| timer.id == id);
-        this.is_some_and(|this| {
-            let mut others = timers.iter();
-            others.all(|other| other.id >= id || other.after > this.after)
-        })
-    }
-
-    /// Returns how many of a node's running timers were set before this one.
-    pub fn timers_before(&self, node: NodeId, id: u32) -> u64 {
-        let timers = self.slots[node.index()].timers.iter();
-        timers.filter(|other| other.id < id).count() as u64
-    }
-
-    /// Returns whether a node has read its clock since the run last went back.
-    pub fn has_read_clock(&self, node: NodeId) -> bool {
-        self.slots[node.index()].own.has_read_clock.get()
-    }
-
     /// Makes a pending event happen at `at`.
     pub fn happen(&mut self, sequence: u64, at: u64) {
-        if let Some((_, event)) = self.queue.take(sequence) {
-            self.now = self.now.max(at);
+        if let Some((_, event)) = self.scheduler.queue.take(sequence) {
+            self.scheduler.advance_to(at);
             self.handle(event);
         }
-    }
-
-    /// Postpones a pending event until `at`.
-    pub fn postpone(&mut self, sequence: u64, at: u64) {
-        if let Some((_, event)) = self.queue.take(sequence) {
-            self.queue.push(at, event);
-        }
-    }
-
-    /// Loses a message in flight.
-    pub fn lose(&mut self, sequence: u64) {
-        self.queue.take(sequence);
-    }
-
-    /// Duplicates a message in flight. Returns the number of the duplicate.
-    pub fn double(&mut self, sequence: u64) -> Option<u64> {
-        self.queue.double(sequence)
-    }
-
-    /// Returns whether a call was answered at this very moment.
-    pub fn has_just_answered(&self) -> bool {
-        let now = Time::from_micros(self.now);
-        let mut calls = self.calls().iter();
-        calls.any(|call| matches!(call.status, Status::Answered { at, .. } if at == now))
-    }
-
-    /// Returns whether a crash of this node could lose any of its writes.
-    pub fn has_unsynced(&self, node: NodeId) -> bool {
-        self.slots[node.index()].own.disk.has_unsynced()
-    }
-
-    /// Starts to give keys to timers, which distinguish equal ones.
-    pub fn name_timers(&mut self) {
-        self.lateness = Some(Lateness::default());
-    }
-
-    /// Returns the key of a timer, if timers have keys.
-    pub fn timer_key(&self, id: u32) -> Option<TimerKey> {
-        self.lateness.as_ref()?.keys.get(&id).copied()
-    }
-
-    /// Returns the key of a message, if a trace is recorded.
-    pub fn message_key(&self, traced: u32) -> Option<MessageKey> {
-        let (key, _) = self.keys.iter().find(|(_, index)| *index == traced)?;
-        Some(*key)
-    }
-}
-
-impl Slot {
-    fn copy(&self, copying: Copying) -> Slot {
-        let actor = self.actor.as_ref();
-        Slot {
-            actor: actor.map(|actor| (copying.copy)(actor.node())),
-            own: self.own.fork(),
-            timers: self.timers.clone(),
-            paused: None,
-            clock: self.clock,
-            doomed: None,
-            synced: self.synced,
-        }
-    }
-
-    fn digest(&self, copying: Copying) -> u64 {
-        let node = self
-            .actor
-            .as_ref()
-            .map_or(0, |actor| combine(1, (copying.hash)(actor.node())));
-        // Timers are hashed in the order in which they were set, because it decides which can fire first. Equal timers
-        // have the same handle, because the store of an explored run keeps all values.
-        let mut timers: Vec<_> = self.timers.iter().collect();
-        timers.order_by_key(|timer| timer.id);
-        let timers = timers.into_iter().fold(0, |digest, timer| {
-            combine(digest, combine(timer.timer.number(), timer.after))
-        });
-        let disk = self.own.disk.digest();
-        combine(
-            combine(combine(node, self.own.id.index() as u64), timers),
-            combine(disk, self.own.random.digest()),
-        )
     }
 }

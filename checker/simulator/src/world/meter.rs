@@ -8,8 +8,8 @@ use std::panic::panic_any;
 use formats::cost_note::bytes_in_words;
 use formats::micros::micros_in_words;
 
-use super::World;
-use super::limits::{Allowance, storm};
+use super::limits::{Allowance, Limits, storm};
+use super::scheduler::Scheduler;
 use super::traffic::{IdleTraffic, Trend};
 use crate::basics::panics::SuiteAtFault;
 use crate::basics::pulse;
@@ -38,7 +38,23 @@ pub(crate) enum Overrun {
     UnboundedTraffic,
 }
 
-pub(super) struct Meter {
+/// What the meter needs to know of the other parts of a run.
+pub(super) struct Activity<'a> {
+    /// The faults that the search has caused so far.
+    pub happened: &'a [Fault],
+    /// How many calls have begun and ended.
+    pub calls_changed: u64,
+    /// Whether a node is down, paused or cut off.
+    pub has_outage: bool,
+}
+
+/// The limits of a run, and how much of them it has used.
+///
+/// Invariant: the meter counts events and data, never real time, so a run ends at the same event on every
+/// machine.
+pub(crate) struct Meter {
+    limits: Limits,
+    overrun: Option<Overrun>,
     cost_at_start: u64,
     /// The thread's total cost at which a check is due, however few events there were.
     next_check: u64,
@@ -51,9 +67,11 @@ pub(super) struct Meter {
 }
 
 impl Meter {
-    pub fn start() -> Meter {
+    pub(super) fn start(limits: Limits) -> Meter {
         let totals = work::totals();
         Meter {
+            limits,
+            overrun: None,
             cost_at_start: totals.cost,
             next_check: totals.cost + CHECK_EVERY * EVENT_COST,
             next_measurement: totals.sent_bytes + LARGEST_MESSAGE,
@@ -63,71 +81,89 @@ impl Meter {
         }
     }
 
+    /// Measures from zero again, for an exploration that goes back.
+    pub(super) fn restart(&mut self) {
+        *self = Meter {
+            overrun: self.overrun,
+            ..Meter::start(self.limits)
+        };
+    }
+
+    #[inline(always)]
+    pub fn limits(&self) -> &Limits {
+        &self.limits
+    }
+
+    pub fn overrun(&self) -> Option<Overrun> {
+        self.overrun
+    }
+
     #[inline]
-    pub fn is_check_due(&self, events: u64) -> bool {
+    pub(super) fn is_check_due(&self, events: u64) -> bool {
         events.is_multiple_of(CHECK_EVERY) || work::totals().cost >= self.next_check
     }
-}
 
-impl World {
     /// Returns the cost of the run's data so far, in events.
     pub fn data_work(&self) -> u64 {
-        (work::totals().cost - self.meter.cost_at_start) / EVENT_COST
+        (work::totals().cost - self.cost_at_start) / EVENT_COST
     }
 
     /// Gives a sign of life, and ends the run if it has done too much.
-    #[cold]
-    pub(super) fn check_work(&mut self) {
+    pub(super) fn check_work(&mut self, activity: &Activity, scheduler: &Scheduler) {
         pulse::now();
         let totals = work::totals();
-        self.meter.next_check = totals.cost + CHECK_EVERY * EVENT_COST;
+        self.next_check = totals.cost + CHECK_EVERY * EVENT_COST;
 
-        self.check_allowance();
-        if totals.sent_bytes >= self.meter.next_measurement {
-            self.check_messages_in_flight(totals.sent_bytes);
+        self.check_allowance(activity.happened, scheduler);
+        if totals.sent_bytes >= self.next_measurement {
+            self.check_messages_in_flight(totals.sent_bytes, activity.happened, scheduler);
         }
-        self.check_idle_traffic(totals.sent_bytes);
+        self.check_idle_traffic(totals.sent_bytes, activity, scheduler.now());
 
         if self.data_work() > MOST_DATA_WORK {
             storm(&format!(
                 "in {} of simulated time, the nodes sent, wrote and read more data than a run can handle",
-                micros_in_words(self.now)
+                micros_in_words(scheduler.now())
             ));
         }
     }
 
-    fn check_allowance(&mut self) {
-        let work = self.data_work().max(self.events);
+    fn check_allowance(&mut self, happened: &[Fault], scheduler: &Scheduler) {
+        let work = self.data_work().max(scheduler.events());
         match self.limits.allowance {
             Allowance::Data(most) if self.data_work() > most => stop_unjudged(),
-            Allowance::Events(most) if self.events > most => stop_unjudged(),
+            Allowance::Events(most) if scheduler.events() > most => stop_unjudged(),
             Allowance::EventsOrData { events, data }
-                if self.events > events || self.data_work() > data =>
+                if scheduler.events() > events || self.data_work() > data =>
             {
                 stop_unjudged()
             }
-            Allowance::WithOutage { ordinary, long }
-                if work > long.max(self.meter.next_outage_check) =>
-            {
-                self.meter.next_outage_check = work + work / 8;
-                self.stop_if_outage_exceeds(if work > ordinary {
+            Allowance::WithOutage { ordinary, long } if work > long.max(self.next_outage_check) => {
+                self.next_outage_check = work + work / 8;
+                let length = if work > ordinary {
                     BRIEF_OUTAGE
                 } else {
                     LONG_OUTAGE
-                });
+                };
+                self.stop_if_outage_exceeds(length, happened, scheduler.now());
             }
             _ => {}
         }
     }
 
-    fn check_messages_in_flight(&mut self, sent_bytes: u64) {
+    fn check_messages_in_flight(
+        &mut self,
+        sent_bytes: u64,
+        happened: &[Fault],
+        scheduler: &Scheduler,
+    ) {
         let (mut total, mut largest) = (0, 0);
-        self.store.measure_messages(&mut |bytes| {
+        scheduler.store.measure_messages(&mut |bytes| {
             pulse::now();
             total += bytes;
             largest = largest.max(bytes);
         });
-        self.meter.next_measurement = sent_bytes + LARGEST_MESSAGE.max(total / 4);
+        self.next_measurement = sent_bytes + LARGEST_MESSAGE.max(total / 4);
 
         if largest > LARGEST_MESSAGE {
             storm(&format!(
@@ -136,7 +172,7 @@ impl World {
             ));
         }
         if total > BACKLOG_BYTES && matches!(self.limits.allowance, Allowance::WithOutage { .. }) {
-            self.stop_if_outage_exceeds(BRIEF_OUTAGE);
+            self.stop_if_outage_exceeds(BRIEF_OUTAGE, happened, scheduler.now());
         }
         if total > MOST_BYTES_IN_FLIGHT {
             storm(&format!(
@@ -146,13 +182,13 @@ impl World {
         }
     }
 
-    fn check_idle_traffic(&mut self, sent_bytes: u64) {
-        if self.meter.calls_changed != self.calls_changed || self.has_outage() {
-            self.meter.calls_changed = self.calls_changed;
-            self.meter.idle = IdleTraffic::new(self.now, sent_bytes);
+    fn check_idle_traffic(&mut self, sent_bytes: u64, activity: &Activity, now: u64) {
+        if self.calls_changed != activity.calls_changed || activity.has_outage {
+            self.calls_changed = activity.calls_changed;
+            self.idle = IdleTraffic::new(now, sent_bytes);
         }
 
-        match self.meter.idle.observe(self.now, sent_bytes) {
+        match self.idle.observe(now, sent_bytes) {
             Trend::Unbounded { idle, from, to } => {
                 self.overrun = Some(Overrun::UnboundedTraffic);
                 storm(&format!(
@@ -169,24 +205,15 @@ impl World {
         }
     }
 
-    fn has_outage(&self) -> bool {
-        let mut nodes = self.slots[..self.cluster].iter();
-        self.paused > 0 || self.network.has_cuts() || nodes.any(|slot| slot.actor.is_none())
-    }
-
     /// Only the search's own outages count, because those of a script cannot be shortened.
-    fn stop_if_outage_exceeds(&mut self, length: u64) {
+    fn stop_if_outage_exceeds(&mut self, length: u64, happened: &[Fault], now: u64) {
         let length_so_far = |fault: &Fault| {
-            let elapsed = self.now.saturating_sub(fault.begins()?.as_micros());
+            let elapsed = now.saturating_sub(fault.begins()?.as_micros());
             // An outage of the nemesis has no length until it ends.
             let planned = fault.length().filter(|length| *length > 0);
             Some(elapsed.min(planned.unwrap_or(u64::MAX)))
         };
-        let outages = self
-            .standing
-            .happened
-            .iter()
-            .filter(|fault| is_outage(fault));
+        let outages = happened.iter().filter(|fault| is_outage(fault));
         let longest = outages.filter_map(length_so_far).max().unwrap_or(0);
         let longest = longest.min(self.limits.outage.unwrap_or(u64::MAX));
 
@@ -194,11 +221,6 @@ impl World {
             self.overrun = Some(Overrun::Outage(longest));
             stop_unjudged();
         }
-    }
-
-    /// Returns how long a crash, a pause or a partition may last in this run, in microseconds.
-    pub fn outage_limit(&self) -> Option<u64> {
-        self.limits.outage
     }
 }
 

@@ -4,9 +4,8 @@ use std::cell::Cell;
 
 use serde_json::{Value, json};
 
-use super::queue::Event;
-use super::recorder::Recorder;
-use super::{Status, UNSEEN, World};
+use super::scheduler::Event;
+use super::{UNSEEN, World};
 use crate::Time;
 use formats::label::{LONGEST, label};
 
@@ -42,17 +41,18 @@ impl World {
     pub(super) fn expect_snapshot(&mut self) {
         self.moment = ORDERED.take();
         if self.moment.is_some() {
-            self.recorder = Some(Recorder::new(self.names.to_vec(), TRACED_EVENTS));
-            self.lateness.get_or_insert_default();
+            self.observers
+                .start_snapshot(&self.nodes, TRACED_EVENTS, *self.meter.limits());
+            self.plan.name_timers();
         }
     }
 
     /// Like [`World::step`], but takes the snapshot when its moment comes.
     #[cold]
     pub(super) fn step_watching(&mut self, moment: Moment, until: u64) -> bool {
-        let next = self.queue.peek().filter(|(at, _)| *at <= until);
+        let next = self.scheduler.queue.peek().filter(|(at, _)| *at <= until);
         if moment.events == 0 {
-            self.take_snapshot(self.now);
+            self.take_snapshot(self.now());
         } else if next.map_or(until, |(at, _)| at) > moment.at {
             self.take_snapshot(moment.at);
         }
@@ -60,7 +60,7 @@ impl World {
         let stepped = self.advance(until);
         EVENTS.set(EVENTS.get() + u64::from(is_visible));
         if EVENTS.get() == moment.events {
-            self.take_snapshot(self.now);
+            self.take_snapshot(self.now());
         }
         stepped
     }
@@ -70,7 +70,7 @@ impl World {
         match event {
             Event::Ask { call } => self.calls()[*call].client != UNSEEN,
             Event::Begin { .. } | Event::End { .. } | Event::Restart { .. } => {
-                !self.standing.healed
+                !self.plan.is_healed()
             }
             _ => self.choice(event).is_some(),
         }
@@ -78,41 +78,39 @@ impl World {
 
     /// Takes the snapshot and ends the recording, unless that has been done.
     fn take_snapshot(&mut self, now: u64) {
-        let Some(recorder) = self.recorder.take() else {
+        // Periods that have not ended yet end after the snapshot.
+        let Some(trace) = self.observers.finish_trace(Time::from_micros(now + 1)) else {
             return;
         };
         let mut snapshot = json!({
             "now": now,
             "events": EVENTS.get(),
-            "checking": self.is_checking,
-            "healed": self.standing.healed,
-            "happened": formats::released::faults::encode(&self.standing.happened),
+            "checking": self.phases.is_checking,
+            "healed": self.plan.is_healed(),
+            "happened": formats::released::faults::encode(self.observers.history.happened()),
         });
         if !cfg!(target_family = "wasm")
-            && let Some(conflict) = &self.conflict
+            && let Some(conflict) = self.assertions.conflict()
         {
             let assertion = &conflict.assertion;
-            let (demand, account) = (assertion.demand(), assertion.account(&self.names));
+            let (demand, account) = (assertion.demand(), assertion.account(self.nodes.names()));
             snapshot["assertion"] = format!("You assert that {demand}, but:\n{account}").into();
         }
-        if let Some(node) = self.rebuilding {
+        if let Some(node) = self.nodes.rebuilding() {
             snapshot["rebuilding"] = node.index().into();
         }
-        // Periods that have not ended yet end after the snapshot.
-        let trace = recorder.finish(Time::from_micros(now + 1));
         // As text, for which the code exists already.
         snapshot["trace"] = serde_json::to_string(&trace).unwrap_or_default().into();
-        let nodes = self.slots.iter().map(|slot| {
-            let state = slot.actor.as_ref().map(|actor| actor.debug());
-            json!({ "state": state, "disk": slot.own.disk.describe(), "doomed": slot.doomed.is_some() })
+        let nodes = self.nodes.slots().iter().map(|slot| {
+            let is_doomed = slot.planned_crash().is_some();
+            json!({ "state": slot.state(), "disk": slot.own.disk.describe(), "doomed": is_doomed })
         });
         snapshot["nodes"] = nodes.collect();
         let calls = self.calls().iter();
-        let open =
-            calls.filter(|call| call.client != UNSEEN && matches!(call.status, Status::Pending));
+        let open = calls.filter(|call| call.client != UNSEEN && call.is_pending());
         snapshot["busy"] = open.map(|call| call.client).collect();
         let mut pending = Vec::new();
-        for (place, event) in self.queue.waiting() {
+        for (place, event) in self.scheduler.queue.waiting() {
             if self.is_visible(event) {
                 let mut described = self.describe(event);
                 described["at"] = place.at.into();
@@ -128,16 +126,16 @@ impl World {
         match *event {
             Event::Deliver(delivery) => {
                 // The network's duplicate comes right after its original, and shares its key.
-                let mut keys = self.keys.iter();
+                let mut keys = self.observers.keys().iter();
                 let key = keys.rfind(|(_, index)| *index <= delivery.traced);
-                let key = key.filter(|_| delivery.from != self.slots[delivery.to.index()].own.id);
+                let key = key.filter(|_| delivery.from != self.nodes[delivery.to].own.id);
                 json!({ "kind": "message", "message": delivery.traced, "key": key.map(|(key, _)| key) })
             }
             Event::Timer { node, id } => {
-                let mut timers = self.slots[node.index()].timers.iter();
-                let running = timers.find(|running| running.id == id);
-                let label = running.map(|running| label(&self.store.show_timer(running.timer)));
-                json!({ "kind": "timer", "node": node, "label": label, "key": self.timer_key(id) })
+                let running = self.nodes[node].timers.get(id);
+                let label =
+                    running.map(|running| label(&self.scheduler.store.show_timer(running.timer)));
+                json!({ "kind": "timer", "node": node, "label": label, "key": self.plan.timer_key(id) })
             }
             Event::Ask { call } => {
                 let call = &self.calls()[call];

@@ -67,7 +67,7 @@ fn nothing_is_left_in_the_store() {
             sim.run_for(ms(50));
             sim.heal();
             sim.run_for(secs(2));
-            let store: &mut Typed<Chatter> = Typed::of(sim.world.store.as_mut());
+            let store: &mut Typed<Chatter> = Typed::of(sim.world.scheduler.store.as_mut());
             assert_eq!((store.messages.len(), store.timers.len()), (0, 0));
         });
 }

@@ -10,10 +10,11 @@ use std::time::Duration;
 use formats::micros::{micros, micros_in_words};
 use serde_json::Value;
 
-use super::World;
-use super::queue::Event;
+use super::nodes::Slot;
+use super::observers::Observers;
+use super::scheduler::{Event, Scheduler};
 use crate::{NodeId, Time};
-use formats::event::{EventKind, Note};
+use formats::event::Note;
 
 /// An assumption that [`Scenario::what_if`](crate::Scenario::what_if) breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,9 +33,9 @@ pub enum WhatIf {
     TornWrites,
 }
 
-/// A broken assumption, and what a run must remember to apply it.
+/// The broken assumption of a run, if it has one, and what the run must remember to apply it.
 pub(super) struct BrokenAssumption {
-    what_if: WhatIf,
+    what_if: Option<WhatIf>,
     /// The contents of a disk after each callback that synced it, in time order.
     synced: Vec<(NodeId, u64, BTreeMap<String, Value>)>,
     /// The nodes whose clocks stand still, and since when.
@@ -44,117 +45,104 @@ pub(super) struct BrokenAssumption {
 }
 
 impl BrokenAssumption {
-    pub fn new(what_if: WhatIf) -> Box<BrokenAssumption> {
-        Box::new(BrokenAssumption {
+    pub fn new(what_if: Option<WhatIf>) -> BrokenAssumption {
+        BrokenAssumption {
             what_if,
             synced: Vec::new(),
             stopped: Vec::new(),
             timers: Vec::new(),
-        })
+        }
     }
-}
 
-impl World {
-    pub(super) fn what_if_synced(&mut self, node: NodeId) {
-        if let Some(broken) = &mut self.broken_assumption
-            && let WhatIf::SyncLies(_) = broken.what_if
-        {
-            let contents = self.slots[node.index()].own.disk.durable().clone();
-            broken.synced.push((node, self.now, contents));
+    #[inline]
+    pub fn after_sync(&mut self, node: NodeId, slot: &mut Slot, now: u64) {
+        if let Some(WhatIf::SyncLies(_)) = self.what_if {
+            self.synced
+                .push((node, now, slot.own.disk.durable().clone()));
         }
     }
 
     /// Takes the disk of a node that has just crashed back to an earlier time.
-    pub(super) fn what_if_crashed(&mut self, node: NodeId) {
-        // A crash ends a pause.
-        self.what_if_resumed(node);
-        let Some(broken) = &mut self.broken_assumption else {
+    pub fn after_crash(
+        &mut self,
+        node: NodeId,
+        slot: &mut Slot,
+        scheduler: &mut Scheduler,
+        observers: &mut Observers,
+    ) {
+        let Some(what_if) = self.what_if else {
             return;
         };
-        let (lost_from, words) = match broken.what_if {
+        // A crash ends a pause.
+        self.after_resume(node, slot, scheduler);
+
+        let (lost_from, words) = match what_if {
             WhatIf::DiskIsErased => (0, "disk erased"),
-            WhatIf::SyncLies(delay) => {
-                (self.now.saturating_sub(micros(delay)), "synced writes lost")
-            }
+            WhatIf::SyncLies(delay) => (
+                scheduler.now().saturating_sub(micros(delay)),
+                "synced writes lost",
+            ),
             WhatIf::ClockStops | WhatIf::ClockErrorExceeds(_) | WhatIf::TornWrites => return,
         };
-        broken
-            .synced
+        self.synced
             .retain(|(owner, at, _)| *owner != node || *at < lost_from);
-        let kept = broken.synced.iter().rfind(|(owner, ..)| *owner == node);
+        let kept = self.synced.iter().rfind(|(owner, ..)| *owner == node);
         let kept = kept
             .map(|(.., contents)| contents.clone())
             .unwrap_or_default();
-        let durable = self.slots[node.index()].own.disk.durable();
+        let durable = slot.own.disk.durable();
         if *durable != kept {
             *durable = kept;
-            self.name_assumption(node, words);
-            if let Some(recorder) = &mut self.recorder {
-                recorder.undo_writes(
-                    node,
-                    Time::from_micros(lost_from),
-                    Time::from_micros(self.now),
-                );
-            }
+            let now = scheduler.time();
+            observers.force_note(node, Note::BrokenAssumption(words), now);
+            observers.writes_are_undone(node, Time::from_micros(lost_from), now);
         }
     }
 
-    pub(super) fn what_if_paused(&mut self, node: NodeId) {
-        let Some(broken) = self
-            .broken_assumption
-            .as_mut()
-            .filter(|it| it.what_if == WhatIf::ClockStops)
-        else {
+    pub fn after_pause(
+        &mut self,
+        node: NodeId,
+        slot: &Slot,
+        scheduler: &mut Scheduler,
+        observers: &mut Observers,
+    ) {
+        if self.what_if != Some(WhatIf::ClockStops) {
             return;
-        };
-        broken.stopped.push((node, self.now));
-        for running in &self.slots[node.index()].timers {
+        }
+
+        self.stopped.push((node, scheduler.now()));
+        for running in slot.timers.iter() {
             let is_it =
                 |event: &Event| matches!(event, Event::Timer { id, .. } if *id == running.id);
-            let due = self.queue.waiting().find(|(_, event)| is_it(event));
+            let due = scheduler.queue.waiting().find(|(_, event)| is_it(event));
             if let Some((place, _)) = due {
-                self.queue.take(place.sequence);
-                broken
-                    .timers
-                    .push((node, running.id, place.at.saturating_sub(self.now)));
+                scheduler.queue.take(place.sequence);
+                self.timers
+                    .push((node, running.id, place.at.saturating_sub(scheduler.now())));
             }
         }
-        self.name_assumption(node, "clock stops");
+        observers.force_note(
+            node,
+            Note::BrokenAssumption("clock stops"),
+            scheduler.time(),
+        );
     }
 
-    pub(super) fn what_if_resumed(&mut self, node: NodeId) {
-        let Some(broken) = &mut self.broken_assumption else {
-            return;
-        };
-        for (_, since) in broken.stopped.extract_if(.., |(owner, _)| *owner == node) {
-            let clock = &mut self.slots[node.index()].clock;
-            clock.offset -= micros(clock.reading(self.now).since(clock.reading(since))) as i64;
+    pub fn after_resume(&mut self, node: NodeId, slot: &mut Slot, scheduler: &mut Scheduler) {
+        for (_, since) in self.stopped.extract_if(.., |(owner, _)| *owner == node) {
+            slot.clock.set_back(since, scheduler.now());
         }
-        for (_, id, left) in broken.timers.extract_if(.., |(owner, ..)| *owner == node) {
-            self.queue.push(self.now + left, Event::Timer { node, id });
+        for (_, id, left) in self.timers.extract_if(.., |(owner, ..)| *owner == node) {
+            scheduler.push_after(left, Event::Timer { node, id });
         }
     }
 
-    pub(super) fn what_if_skewed(&mut self, node: NodeId, offset: i64) {
-        if let Some(broken) = &self.broken_assumption
-            && let WhatIf::ClockErrorExceeds(bound) = broken.what_if
+    pub fn after_skew(&self, node: NodeId, offset: i64, now: Time, observers: &mut Observers) {
+        if let Some(WhatIf::ClockErrorExceeds(bound)) = self.what_if
             && offset.unsigned_abs() >= micros(bound).max(1)
         {
-            self.name_assumption(
-                node,
-                &format!("breaks the {} bound", micros_in_words(micros(bound))),
-            );
-        }
-    }
-
-    /// Adds words to the fault whose span has just begun.
-    fn name_assumption(&mut self, node: NodeId, words: &str) {
-        if let Some(recorder) = &mut self.recorder {
-            recorder.force(
-                Time::from_micros(self.now),
-                node,
-                EventKind::Note(Note::BrokenAssumption(words)),
-            );
+            let words = format!("breaks the {} bound", micros_in_words(micros(bound)));
+            observers.force_note(node, Note::BrokenAssumption(&words), now);
         }
     }
 }

@@ -34,7 +34,7 @@ pub(super) struct Effects {
 impl Effects {
     /// Prepares for the steps from this state.
     pub fn begin(&mut self, world: &World, progress: &Progress) {
-        self.common = progress.digest(world.digest_of_calls());
+        self.common = progress.digest(world.clients.digest());
         let giving_up = world.next_giving_up(u64::MAX);
         self.deadline = giving_up.map_or(u64::MAX, |place| place.at);
     }
@@ -55,9 +55,11 @@ impl Effects {
                         from, to, contents, ..
                     },
                 ) => (to, place.at, combine(contents, from.index() as u64)),
-                (place, Pending::Timer { node, id }) => {
-                    (node, place.at, combine(1, world.timers_before(node, id)))
-                }
+                (place, Pending::Timer { node, id }) => (
+                    node,
+                    place.at,
+                    combine(1, world.nodes[node].timers.count_before(id)),
+                ),
                 // Which calls come before this one depends on its time.
                 (_, Pending::Call { .. } | Pending::GivingUp) => return None,
             },
@@ -71,7 +73,7 @@ impl Effects {
                 return None;
             }
         };
-        let is_in_time = due.max(world.now + STEP) < self.deadline;
+        let is_in_time = due.max(world.now() + STEP) < self.deadline;
         is_in_time.then(|| combine(combine(self.common, event), state.digest_of(node)))
     }
 

@@ -44,7 +44,7 @@ use crate::world::{Copying, Pending, Place, State, Status, World};
 /// Runs `step` on the world, and returns the failure if it panics.
 fn attempt(suite: &str, world: &mut World, step: impl FnOnce(&mut World)) -> Option<Failure> {
     let caught = catch(|| step(&mut *world)).err()?;
-    Some(classify(caught, world.inside.is_some(), suite))
+    Some(classify(caught, world.nodes.inside().is_some(), suite))
 }
 
 /// A set of hashes that are already well mixed.
@@ -217,7 +217,7 @@ impl Activity {
         let mut calls = world.calls().iter();
         self.has_timer |= world.pending().iter().any(is_timer);
         self.has_worked = calls.any(|call| matches!(call.status, Status::Answered { .. }))
-            && (world.messages > 0 || world.node_count() == 1);
+            && (world.network.messages() > 0 || world.nodes.count() == 1);
     }
 
     /// Returns whether the nodes have done nothing but wait for their timers.
@@ -373,7 +373,7 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
             let mut steps = VecDeque::from(steps);
             while let Some(step) = steps.pop_front() {
                 let failure;
-                world.syncs.clear();
+                world.nodes.forget_latest_syncs();
                 let led;
                 (world, failure, led) = self.go_on(world, &waiting, step);
                 idle.note(led);
@@ -432,7 +432,8 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
             return (world, failure, Led::Away(message));
         }
         // Such a step could have another effect at another time.
-        let cause = cause.filter(|_| !touched.is_some_and(|node| world.has_read_clock(node)));
+        let cause = cause
+            .filter(|_| !touched.is_some_and(|node| world.nodes[node].own.has_read_clock.get()));
         if let (Some(message), Some(node)) = (message, touched)
             && world.did_nothing(node, &from.state, self.copying)
         {
@@ -443,11 +444,11 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         }
         let digest = progress.digest(world.digest(self.copying, Some((&from.state, touched))));
         // The crashes within a step are only found by taking it.
-        if world.syncs.is_empty() || from.progress.faults == self.scope.faults {
+        if world.nodes.latest_syncs().is_empty() || from.progress.faults == self.scope.faults {
             let change = digest.wrapping_sub(from.digest);
             self.effects.remember(cause, Effect::Adds(change));
         }
-        let ended = !world.has_unfinished_calls();
+        let ended = !world.clients.have_unfinished_calls();
         let (origin, kept) = (Some((from, step, touched)), self.origins.len());
         let (mut world, failure) = self.take_in(world, digest, progress, origin);
         if ended {
@@ -479,7 +480,7 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
         if failure.is_some() {
             return (world, failure);
         }
-        if !world.has_unfinished_calls() {
+        if !world.clients.have_unfinished_calls() {
             self.seen.insert(digest, ENDED);
             return self.conclude(world, &progress);
         }
@@ -539,8 +540,8 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
     ) -> (Box<World>, Option<Failure>) {
         let only_history = self.judged_by == JudgedBy::History;
         if only_history
-            && !world.has_unfinished_calls()
-            && !self.judged.insert(world.digest_of_calls())
+            && !world.clients.have_unfinished_calls()
+            && !self.judged.insert(world.clients.digest())
         {
             return (world, None);
         }

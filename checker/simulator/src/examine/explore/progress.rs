@@ -62,7 +62,7 @@ impl Progress {
 /// Ends all delays: late events happen a moment from now, in the order in which they were due. Calls `late` for each of
 /// them, with its new time.
 pub(super) fn settle(world: &mut World, progress: &Progress, late: Tell<'_>) {
-    let soon = world.now + STEP / 2;
+    let soon = world.now() + STEP / 2;
     let held_up = world
         .pending()
         .into_iter()
@@ -70,7 +70,7 @@ pub(super) fn settle(world: &mut World, progress: &Progress, late: Tell<'_>) {
     for (index, (place, event)) in held_up.enumerate() {
         let at = soon + index as u64;
         late(world, TimedEvent::Postponed { place, event, at });
-        world.postpone(place.sequence, at);
+        world.scheduler.postpone(place.sequence, at);
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) fn realize(
         ..Watch::default()
     };
     let mut world = explorable.world(input, watch);
-    world.name_timers();
+    world.plan.name_timers();
     let mut progress = Progress::default();
     let mut note = |world: &World, happened| realized.note(world, happened);
     let failed = attempt(suite, &mut world, |world| {
@@ -115,7 +115,7 @@ impl Realized {
     fn event(&mut self, world: &World, event: Pending, at: u64, extra: u64) {
         match event {
             Pending::Message { traced, .. } => {
-                let Some(key) = world.message_key(traced) else {
+                let Some(key) = world.observers.message_key(traced) else {
                     return;
                 };
                 if self.copies.contains_key(&key) && self.arrived.contains(&key) {
@@ -128,7 +128,7 @@ impl Realized {
                 }
             }
             Pending::Timer { id, .. } => {
-                if let Some(key) = world.timer_key(id).filter(|_| extra > 0) {
+                if let Some(key) = world.plan.timer_key(id).filter(|_| extra > 0) {
                     self.late.insert(key, extra);
                 }
             }
@@ -146,7 +146,7 @@ impl Realized {
         for (place, event) in world.pending() {
             if let Pending::Timer { id, .. } = event
                 && place < now
-                && let Some(key) = world.timer_key(id)
+                && let Some(key) = world.plan.timer_key(id)
             {
                 self.late.insert(key, now.at - place.at + STEP);
             }
@@ -189,7 +189,7 @@ impl Realized {
 
 fn key(world: &World, event: Pending) -> Option<MessageKey> {
     match event {
-        Pending::Message { traced, .. } => world.message_key(traced),
+        Pending::Message { traced, .. } => world.observers.message_key(traced),
         Pending::Timer { .. } | Pending::Call { .. } | Pending::GivingUp => None,
     }
 }

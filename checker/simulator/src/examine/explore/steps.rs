@@ -95,7 +95,7 @@ pub(super) fn steps(
                 }
                 messages.push((from, to, contents));
                 steps.push(Step::Happen(sequence));
-                if may_fail && world.is_up(to) && !progress.doubled.contains(&sequence) {
+                if may_fail && world.nodes.is_up(to) && !progress.doubled.contains(&sequence) {
                     if declared.has(Kinds::LOSS) {
                         steps.push(Step::Lose(sequence));
                     }
@@ -105,7 +105,7 @@ pub(super) fn steps(
                 }
             }
             Pending::Timer { node, id } => {
-                if progress.timeouts < scope.timeouts && world.may_fire(node, id) {
+                if progress.timeouts < scope.timeouts && world.nodes[node].timers.may_fire(id) {
                     steps.push(Step::Happen(sequence));
                 }
             }
@@ -113,15 +113,15 @@ pub(super) fn steps(
             Pending::GivingUp => {}
         }
     }
-    let nodes = || (0..world.node_count()).map(NodeId::new);
-    let all_up = nodes().all(|node| world.is_up(node));
+    let nodes = || (0..world.nodes.count()).map(NodeId::new);
+    let all_up = nodes().all(|node| world.nodes.is_up(node));
     for node in nodes() {
-        if !world.is_up(node) {
+        if !world.nodes.is_up(node) {
             steps.push(Step::Restart(node));
         } else if may_fail && all_up && settings.faults.may_crash(node) {
             let losing = false;
             steps.push(Step::Crash { node, losing });
-            if settings.faults.may_lose_unsynced() && world.has_unsynced(node) {
+            if settings.faults.may_lose_unsynced() && world.nodes[node].own.disk.has_unsynced() {
                 let losing = true;
                 steps.push(Step::Crash { node, losing });
             }
@@ -166,14 +166,14 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
                     sync: Some(sync.sync),
                 },
             );
-            world.crash_in(sync, losing);
+            world.nodes[sync.node].crash_in(sync, losing);
             world.happen(sequence, at);
         }
         Step::Lose(sequence) => {
             if let Some((_, event)) = world.waiting(sequence) {
                 progress.faults += 1;
                 tell(world, TimedEvent::Lost { event });
-                world.lose(sequence);
+                world.scheduler.lose(sequence);
             }
         }
         Step::Double(sequence) => {
@@ -181,11 +181,11 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
                 progress.faults += 1;
                 tell(world, TimedEvent::Doubled { event });
                 progress.doubled.push(sequence);
-                progress.doubled.extend(world.double(sequence));
+                progress.doubled.extend(world.scheduler.double(sequence));
             }
         }
         Step::Crash { node, losing } => {
-            let at = world.now + STEP;
+            let at = world.now() + STEP;
             if !give_up(world, progress, at) {
                 return;
             }
@@ -202,11 +202,11 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
                     sync,
                 },
             );
-            world.now = at;
+            world.scheduler.advance_to(at);
             world.crash(node, losing);
         }
         Step::Restart(node) => {
-            let at = world.now + STEP;
+            let at = world.now() + STEP;
             if !give_up(world, progress, at) {
                 return;
             }
@@ -214,7 +214,7 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
             let sequence = u64::MAX;
             progress.last = Place { at, sequence };
             tell(world, TimedEvent::Restart { node, at });
-            world.now = at;
+            world.scheduler.advance_to(at);
             world.restart(node);
         }
     }
@@ -223,13 +223,15 @@ pub(super) fn take(world: &mut World, progress: &mut Progress, step: Step, tell:
 /// Takes a [`Step::Ticks`], which counts as one timeout.
 fn ticks(world: &mut World, progress: &mut Progress, first: u64, tell: Tell<'_>) {
     let node = world.waiting(first).and_then(|(_, event)| event.node());
-    let said = |world: &World| (world.messages, world.digest_of_calls());
+    let said = |world: &World| (world.network.messages(), world.clients.digest());
     let (before, timeouts) = (said(world), progress.timeouts);
     let mut sequence = first;
     for _ in 0..TICKS {
         take(world, progress, Step::Happen(sequence), tell);
         let is_next = |(_, event): &(Place, Pending)| match *event {
-            Pending::Timer { node: own, id } => Some(own) == node && world.may_fire(own, id),
+            Pending::Timer { node: own, id } => {
+                Some(own) == node && world.nodes[own].timers.may_fire(id)
+            }
             _ => false,
         };
         let pending = world.pending();
@@ -247,13 +249,13 @@ fn due(world: &mut World, progress: &mut Progress, sequence: u64, tell: Tell<'_>
     let (place, event) = world.waiting(sequence)?;
     let on_time = place > progress.last && !progress.doubled.contains(&sequence);
     let is_call = matches!(event, Pending::Call { .. });
-    let at = if is_call && place.at <= world.now && world.has_just_answered() {
+    let at = if is_call && place.at <= world.now() && world.clients.has_answer_at(world.now()) {
         // A call at the same time as an answer would be concurrent with it, which would hide mistakes.
-        world.now + 1
-    } else if on_time || place.at > world.now {
+        world.now() + 1
+    } else if on_time || place.at > world.now() {
         place.at
     } else {
-        world.now + STEP
+        world.now() + STEP
     };
     if !give_up(world, progress, at) {
         return None;
@@ -280,10 +282,10 @@ pub(super) fn crashes_within(
     let faults = &settings.faults;
     let may_crash = |node| before.faults < scope.faults && faults.may_crash(node);
     let others_up = |node| {
-        let mut others = (0..world.node_count()).map(NodeId::new);
-        others.all(|other| other == node || world.is_up(other))
+        let mut others = (0..world.nodes.count()).map(NodeId::new);
+        others.all(|other| other == node || world.nodes.is_up(other))
     };
-    let syncs = world.syncs.iter().copied();
+    let syncs = world.nodes.latest_syncs().iter().copied();
     syncs
         .filter(|sync| may_crash(sync.node) && others_up(sync.node))
         .flat_map(|sync| {
@@ -304,7 +306,7 @@ fn give_up(world: &mut World, progress: &mut Progress, until: u64) -> bool {
     while let Some(place) = world.next_giving_up(until) {
         progress.last = place;
         world.happen(place.sequence, place.at);
-        if !world.has_unfinished_calls() {
+        if !world.clients.have_unfinished_calls() {
             return false;
         }
     }

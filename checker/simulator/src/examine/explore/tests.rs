@@ -64,7 +64,7 @@ fn random_path(ready: &Ready<Register>, input: &Input, seed: u64, longest: u64) 
     explorable.start(&mut world, input);
     for _ in 0..random.below(longest) {
         let steps = steps(&world, &progress, &explorable.scope(), ready.settings());
-        if steps.is_empty() || !world.has_unfinished_calls() {
+        if steps.is_empty() || !world.clients.have_unfinished_calls() {
             break;
         }
         let step = *random.pick(&steps);

@@ -245,17 +245,17 @@ fn only_declared_faults_happen_and_none_outlasts_the_detour() {
         let (seen, allowed) = (Rc::new(Cell::new(Kinds::default())), declared.declared());
         let kinds = Rc::clone(&seen);
         let last_check = move |sim: &mut Simulation<Copier>| {
-            let happened = sim.world.standing().happened.clone();
+            let happened = sim.world.observers.history.happened().to_vec();
             for fault in happened.iter().filter(|_| !allowed.has(Kinds::PAUSE)) {
                 assert!(fault.nodes() == [MIRROR] && fault.length() <= Some(9_000));
             }
             let mut all = kinds.get();
-            all.add(sim.world.standing().kinds);
+            all.add(sim.world.observers.history.kinds());
             kinds.set(all);
             assert_eq!(sim.ask(OWNER, (), ms(0)), Ok(()));
             sim.run_for(ms(22));
             assert_eq!(value(sim, MIRROR), value(sim, OWNER));
-            assert_eq!(sim.world.standing().happened, happened);
+            assert_eq!(sim.world.observers.history.happened(), happened);
         };
         let calm = copiers(Bug::None).detours(Detours::new(declared, last_check));
         assert_eq!(

@@ -67,7 +67,7 @@ impl Nemesis<'_> {
     /// nodes have stopped answering.
     fn call_at_full_speed(&mut self, nodes: &[NodeId], calls: usize) {
         let mut pause = LATENCY;
-        while pause < self.failover_time() && self.target.world().events < CALL_EVENTS {
+        while pause < self.failover_time() && self.target.world().scheduler.events() < CALL_EVENTS {
             let before = self.target.world().calls().len();
             for _ in 0..self.limits.clients.unwrap_or(nodes.len()) {
                 if self.target.world().calls().len() >= calls {
@@ -93,7 +93,9 @@ impl Nemesis<'_> {
         let Some(request) = self.draw_request(node, None) else {
             return;
         };
-        while !self.target.is_within_rate(&*request) && self.target.world().events < CALL_EVENTS {
+        while !self.target.is_within_rate(&*request)
+            && self.target.world().scheduler.events() < CALL_EVENTS
+        {
             self.idle(period);
         }
     }
@@ -120,9 +122,9 @@ impl Nemesis<'_> {
     /// meet what is left of it.
     pub fn largest_requests(&mut self) {
         let nodes = self.nodes.clone();
-        let before = self.target.world().events;
+        let before = self.target.world().scheduler.events();
         self.complete_call(&nodes, Wanted::Largest);
-        let events = self.target.world().events - before;
+        let events = self.target.world().scheduler.events() - before;
 
         for _ in 0..self.random.within(1..3) {
             let victim = self.interrupt_largest_request(events);
@@ -159,10 +161,11 @@ impl Nemesis<'_> {
         let Some(call) = self.try_call(node, Wanted::Largest) else {
             return victim;
         };
-        let last_event = self.target.world().events + self.random.below(events * 5 / 4 + 1);
+        let last_event =
+            self.target.world().scheduler.events() + self.random.below(events * 5 / 4 + 1);
         let end = self.now() + self.failover_time();
         while self.has_succeeded(call).is_none()
-            && self.target.world().events < last_event
+            && self.target.world().scheduler.events() < last_event
             && self.step_until(end)
         {}
 

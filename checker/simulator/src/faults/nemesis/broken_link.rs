@@ -38,7 +38,7 @@ impl Nemesis<'_> {
     fn await_takeover(&mut self) {
         let longest = self.failover_time() / *self.random.pick(&[1, 4, 16]);
         let end = self.now() + self.random.below(longest);
-        let before = self.target.world().writes();
-        while self.target.world().writes() == before && self.step_until(end) {}
+        let before = self.target.world().nodes.writes();
+        while self.target.world().nodes.writes() == before && self.step_until(end) {}
     }
 }

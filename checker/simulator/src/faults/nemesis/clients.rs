@@ -34,8 +34,8 @@ impl Nemesis<'_> {
     pub(super) fn next_free_moment(&mut self) -> u64 {
         loop {
             let next = self.now() + 1;
-            if !self.target.world().has_event_by(next) {
-                self.target.world().now = next;
+            if !self.target.world().scheduler.has_event_by(next) {
+                self.target.world().scheduler.advance_to(next);
                 return next;
             }
             self.target.step(next);
@@ -256,7 +256,7 @@ impl Nemesis<'_> {
             }
             until = until.min(self.serve_trains());
             if !self.target.step(until) {
-                self.target.world().now = until.max(self.now());
+                self.target.world().scheduler.advance_to(until);
             }
         }
         None
@@ -265,7 +265,15 @@ impl Nemesis<'_> {
     /// Counts the callbacks since the last time. The nth of a kind at a node is rare with a probability of 1/n².
     pub(super) fn take_rare_callback(&mut self) -> Option<NodeId> {
         let mut rare = None;
-        for callback in self.target.world().sightings.as_mut()?.callbacks.drain(..) {
+        for callback in self
+            .target
+            .world()
+            .observers
+            .sightings
+            .as_mut()?
+            .callbacks
+            .drain(..)
+        {
             let count = self
                 .seen
                 .entry(combine(callback.signature, callback.node.index() as u64))

@@ -78,9 +78,9 @@ impl Nemesis<'_> {
 
     /// Waits this many seconds, or until about this many events have happened.
     pub(super) fn wait_within_budget(&mut self, seconds: u64, events: u64) {
-        let last_event = self.target.world().events + events;
+        let last_event = self.target.world().scheduler.events() + events;
         for _ in 0..seconds {
-            if self.target.world().events < last_event {
+            if self.target.world().scheduler.events() < last_event {
                 self.wait(SECOND);
             }
         }

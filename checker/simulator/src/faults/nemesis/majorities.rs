@@ -21,12 +21,16 @@ impl Nemesis<'_> {
 
         for _ in 0..3 {
             let world = self.target.world();
-            let before = Vec::from_iter(nodes.iter().map(|node| world.writes_of(*node)));
+            let before = Vec::from_iter(
+                nodes
+                    .iter()
+                    .map(|node| world.nodes[*node].own.disk.writes()),
+            );
             self.complete_call(&nodes, Wanted::Any);
 
             let world = self.target.world();
             let mut writers = nodes.clone();
-            writers.retain(|node| world.writes_of(*node) > before[node.index()]);
+            writers.retain(|node| world.nodes[*node].own.disk.writes() > before[node.index()]);
             if (3..LARGEST_GROUP).contains(&writers.len()) {
                 return writers;
             }
@@ -51,7 +55,9 @@ impl Nemesis<'_> {
 
     /// Returns whether the contract lets a [`MessageFilter`] stop messages.
     pub(super) fn may_filter(&mut self) -> bool {
-        self.faults.loss > 0.0 && !self.faults.are_short && !self.target.world().uses_connections()
+        self.faults.loss > 0.0
+            && !self.faults.are_short
+            && !self.target.world().network.uses_connections()
     }
 
     /// Returns a filter that stops nothing yet, and holds the messages that the contract allows.
@@ -70,7 +76,7 @@ impl Nemesis<'_> {
     }
 
     pub(super) fn release_all(&mut self) {
-        for message in self.target.world().held_messages() {
+        for message in self.target.world().network.held_messages() {
             self.release(message);
         }
     }
@@ -80,7 +86,7 @@ impl Nemesis<'_> {
     pub(super) fn complete_call(&mut self, nodes: &[NodeId], wanted: Wanted) -> bool {
         let end = self.now() + self.failover_time();
         let world = self.target.world();
-        let last_message = world.messages
+        let last_message = world.network.messages()
             + (MESSAGES_PER_NODE + world.calls().len() as u64) * self.nodes.len() as u64;
         let mut backoff = LATENCY;
         // Calls that only the leader accepts would otherwise be rejected most of the time.
@@ -96,7 +102,7 @@ impl Nemesis<'_> {
                 .or_else(|| self.try_call(node, Wanted::Any));
             if let Some(call) = call {
                 while self.has_succeeded(call).is_none() && self.step_until(end) {
-                    if self.target.world().messages > last_message {
+                    if self.target.world().network.messages() > last_message {
                         return false;
                     }
                 }
@@ -132,7 +138,7 @@ impl Nemesis<'_> {
         if self.target.step(until) {
             return true;
         }
-        self.target.world().now = until.max(self.now());
+        self.target.world().scheduler.advance_to(until);
         self.now() < end
     }
 }

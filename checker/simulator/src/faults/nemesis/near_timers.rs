@@ -28,6 +28,7 @@ impl Nemesis<'_> {
     pub fn events_near_timers(&mut self) {
         self.target
             .world()
+            .network
             .filter_messages(MessageFilter::default());
         // Without sessions, leases or locks, nothing can expire.
         if self.random.chance(0.6) {
@@ -102,7 +103,7 @@ impl Nemesis<'_> {
                 let mut filter = self.holding_filter();
                 filter.holds_copies = false;
                 filter.separate(&[node], &self.others(node));
-                self.target.world().filter_messages(filter);
+                self.target.world().network.filter_messages(filter);
             }
             Moved::Messages | Moved::Recovery => self.lose(node),
             Moved::Call | Moved::Fault => match self.random.below(4) {
@@ -116,6 +117,7 @@ impl Nemesis<'_> {
     fn stop_holding(&mut self) {
         self.target
             .world()
+            .network
             .filter_messages(MessageFilter::default());
         self.release_all();
     }
@@ -157,8 +159,8 @@ impl Nemesis<'_> {
 
     /// Lets time pass until a timer of this scale is due in `lead`.
     fn approach_timer(&mut self, scale: u32, lead: u64) -> Option<PendingTimer> {
-        let last_event = self.target.world().events + WAITING_EVENTS;
-        while self.target.world().events < last_event {
+        let last_event = self.target.world().scheduler.events() + WAITING_EVENTS;
+        while self.target.world().scheduler.events() < last_event {
             let now = self.now();
             let timers = self.target.world().pending_timers();
             let timer = timers
@@ -166,7 +168,7 @@ impl Nemesis<'_> {
                 .min_by_key(|timer| (timer.due, timer.id))?;
 
             let moment = timer.due - lead;
-            while self.target.world().events < last_event && self.step_until(moment) {}
+            while self.target.world().scheduler.events() < last_event && self.step_until(moment) {}
             let is_reached = self.now() >= moment;
             if is_reached && self.target.world().pending_timers().any(|it| it == timer) {
                 return Some(timer);

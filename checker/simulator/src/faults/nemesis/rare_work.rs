@@ -200,7 +200,7 @@ impl Nemesis<'_> {
         if matches!(effect, Effect::DelayMessages { .. }) && self.may_filter() {
             filter.separate(&[node], &[sender]);
         }
-        self.target.world().filter_messages(filter);
+        self.target.world().network.filter_messages(filter);
         while self.step_until(at + 1) {}
 
         match effect {
@@ -217,9 +217,10 @@ impl Nemesis<'_> {
         }
         self.target
             .world()
+            .network
             .filter_messages(MessageFilter::default());
 
-        self.random = Random::from_seed(self.target.world().fingerprint);
+        self.random = Random::from_seed(self.target.world().observers.fingerprint());
 
         let calls = match effect {
             Effect::RepeatMessages { calls } | Effect::DelayMessages { calls } => calls,
@@ -231,6 +232,7 @@ impl Nemesis<'_> {
     fn make_many_calls(&mut self) {
         self.target
             .world()
+            .network
             .filter_messages(MessageFilter::default());
         let allowed = self.limits.requests.min(SURVEY_CALLS);
         let most = allowed - RESERVED_CALLS.min(allowed / 2);
@@ -279,7 +281,7 @@ impl Nemesis<'_> {
     /// Makes one call after another until the run has this many, or the nodes stop serving.
     fn call_until(&mut self, nodes: &[NodeId], calls: usize) {
         while self.target.world().calls().len() < calls
-            && self.target.world().events < SURVEY_EVENTS
+            && self.target.world().scheduler.events() < SURVEY_EVENTS
         {
             if !self.complete_call(nodes, Wanted::Any) {
                 return;

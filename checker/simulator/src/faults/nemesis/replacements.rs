@@ -69,7 +69,7 @@ impl Nemesis<'_> {
         if self.may_filter() && self.random.chance(0.5) {
             let mut filter = self.holding_filter();
             filter.separate(one, other);
-            self.target.world().filter_messages(filter);
+            self.target.world().network.filter_messages(filter);
         } else {
             self.cut(one.to_vec(), other.to_vec(), false);
         }
@@ -79,7 +79,7 @@ impl Nemesis<'_> {
     fn disturb_rebuild(&mut self, roles: &Roles) {
         if self.may_filter() {
             let filter = self.holding_filter();
-            self.target.world().filter_messages(filter);
+            self.target.world().network.filter_messages(filter);
         }
 
         for _ in 0..self.random.below(3) {
@@ -120,6 +120,7 @@ impl Nemesis<'_> {
 
         self.target
             .world()
+            .network
             .filter_messages(MessageFilter::default());
         self.release_all();
     }
@@ -127,6 +128,6 @@ impl Nemesis<'_> {
     /// Lets time pass until no node is rebuilding, but no longer than this.
     fn await_rebuild(&mut self, longest: u64) {
         let end = self.now() + longest;
-        while self.target.world().rebuilding.is_some() && self.step_until(end) {}
+        while self.target.world().nodes.rebuilding().is_some() && self.step_until(end) {}
     }
 }

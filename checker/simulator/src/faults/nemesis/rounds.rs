@@ -122,7 +122,7 @@ impl Nemesis<'_> {
             self.call(called);
             let limit = *self.random.pick(&[8, 8, 200]);
             for _ in 0..limit {
-                if self.target.world().is_up(node) {
+                if self.target.world().nodes.is_up(node) {
                     self.wait(LATENCY);
                 }
             }

@@ -139,8 +139,8 @@ impl Rule {
     /// Returns whether a call has this deadline.
     fn covers(&self, world: &World, call: &CallState) -> bool {
         call.client != UNSEEN
-            && call.node.index() < world.node_count()
-            && !world.is_liar(call.node)
+            && call.node.index() < world.nodes.count()
+            && !world.nodes.liars.contains(call.node)
             && (self.applies_to)(&*call.request)
     }
 
@@ -148,7 +148,7 @@ impl Rule {
     fn start(&self, world: &World, call: &CallState, mut start: u64) -> u64 {
         // No call can have ended in the future, so a new call needs no look at the others.
         while self.allows_starvation
-            && start < world.now
+            && start < world.now()
             && start + self.within < call.ended.unwrap_or(u64::MAX)
         {
             let window = start + 1..=start + self.within;
@@ -192,7 +192,7 @@ impl Rule {
                 let start = self.start(world, call, called.max(period.start).max(earliest));
                 let due = start + self.within;
                 if due < period.end.min(ended) {
-                    if due < world.now {
+                    if due < world.now() {
                         let reason = (start > called)
                             .then(|| reason_for_start(log, start, period.start, earliest));
                         self.fail_late(world, call, start, reason);
@@ -287,7 +287,7 @@ impl Rule {
 
     fn fail(&self, world: &World, call: &CallState, kind: FailureKind, rest: &str) -> ! {
         let (node, request, called) = (
-            world.name(call.node),
+            world.nodes.name(call.node),
             call.request.label(60),
             call.key().called,
         );

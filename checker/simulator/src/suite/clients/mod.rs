@@ -190,7 +190,7 @@ impl ClientRules {
     /// before the index `first` are known to have met their deadlines.
     pub(super) fn check_deadlines(&self, world: &World, first: usize) -> Option<u64> {
         // An exploration has no log, because its messages can take any time.
-        let log = world.fault_log.as_ref()?;
+        let log = world.observers.fault_log()?;
         let rules = self.deadlines.iter();
         checking(Property::Liveness, || {
             if let Some(service) = &self.service {

@@ -14,7 +14,7 @@ pub(crate) struct Rate {
 impl Rate {
     /// Returns whether this request may be sent now. The calls so far must be in the order of their times.
     pub fn allows(&self, world: &World, request: &dyn Payload) -> bool {
-        let is_recent = |call: &&CallState| call.earliest + self.period > world.now;
+        let is_recent = |call: &&CallState| call.earliest + self.period > world.now();
         let recent = world.calls().iter().rev().take_while(is_recent);
         !(self.applies_to)(request)
             || recent.filter(|it| (self.applies_to)(&*it.request)).count() < self.most

@@ -40,7 +40,7 @@ impl Service {
             {
                 let text = format!(
                     "Expected {} to serve {}, sent at {called}; it answered {}.",
-                    world.name(call.node),
+                    world.nodes.name(call.node),
                     call.request.label(60),
                     response.label(60)
                 );

@@ -43,11 +43,11 @@ impl Progress {
     /// Returns `None` in an exploration, which keeps no log of faults.
     fn of(world: &World) -> Option<Progress> {
         Some(Progress {
-            now: world.now,
-            events: world.events,
+            now: world.now(),
+            events: world.scheduler.events(),
             calls: world.calls().len(),
-            fault_changes: world.fault_log.as_ref()?.changes(),
-            liars: world.liar_count(),
+            fault_changes: world.observers.fault_log()?.changes(),
+            liars: world.nodes.liars.count(),
         })
     }
 }
@@ -64,7 +64,7 @@ impl<N: Node> Simulation<N> {
         self.await_answers();
         let idle_since = last_activity(&self.world);
         for (within, check) in &contract.eventually {
-            self.pass_until((idle_since + micros(*within)).max(self.world.now));
+            self.pass_until((idle_since + micros(*within)).max(self.world.now()));
             checking(Property::Liveness, || check(self));
         }
         let mut random = self.random();
@@ -75,7 +75,7 @@ impl<N: Node> Simulation<N> {
                     .next_request(&self.world, &mut random, node, 1, RequestSort::Read)
             {
                 // Calls at the same moment count as concurrent, which would excuse an old answer.
-                self.pass_until(self.world.now + LATENCY);
+                self.pass_until(self.world.now() + LATENCY);
                 self.world.call_now(node, read, Caller::Own);
                 self.await_answers();
             }
@@ -86,7 +86,7 @@ impl<N: Node> Simulation<N> {
     /// Lets time pass until every call has its answer, unless the current faults excuse it. Fails if a deadline is missed.
     pub fn await_answers(&mut self) {
         let contract = self.contract();
-        self.pass_until(self.world.now);
+        self.pass_until(self.world.now());
         // Random faults that go on could start a deadline over forever.
         let end = last_activity(&self.world) + 30 * contract.clients.limits.longest_deadline;
         let mut first_waiting = self.first_open_call;
@@ -102,12 +102,12 @@ impl<N: Node> Simulation<N> {
             let calls = self.world.calls()[first_waiting..].iter();
             first_waiting += calls.take_while(|call| call.ended.is_some()).count();
 
-            let before = self.world.calls_changed;
-            while self.world.calls_changed == before && self.step(due) {}
-            self.pass_until(if self.world.calls_changed == before {
+            let before = self.world.clients.changes();
+            while self.world.clients.changes() == before && self.step(due) {}
+            self.pass_until(if self.world.clients.changes() == before {
                 due
             } else {
-                self.world.now
+                self.world.now()
             });
             next_due = contract.clients.check_deadlines(&self.world, first_waiting);
         }
@@ -140,7 +140,12 @@ impl<N: Node> Simulation<N> {
     /// Returns the state of the faults at the start and after each change, even one that was undone at once.
     pub fn fault_changes(&self) -> Vec<(Time, FaultState)> {
         self.contract();
-        let periods = self.world.fault_log.iter().flat_map(FaultLog::periods);
+        let periods = self
+            .world
+            .observers
+            .fault_log()
+            .into_iter()
+            .flat_map(FaultLog::periods);
         periods
             .map(|(period, state)| (Time::from_micros(period.start), state.clone()))
             .collect()
@@ -151,8 +156,8 @@ impl<N: Node> Simulation<N> {
         self.contract();
         // In an exploration, every message can be late.
         self.world
-            .fault_log
-            .as_ref()
+            .observers
+            .fault_log()
             .is_none_or(|log| log.was_unreliable(from.as_micros(), to.as_micros()))
     }
 
@@ -177,11 +182,16 @@ impl<N: Node> Simulation<N> {
 
 fn stable_periods(world: &World) -> Vec<(Time, Time, FaultState)> {
     let mut periods = Vec::new();
-    for (period, faults) in world.fault_log.iter().flat_map(FaultLog::stable_periods) {
-        if period.start <= world.now {
+    for (period, faults) in world
+        .observers
+        .fault_log()
+        .into_iter()
+        .flat_map(FaultLog::stable_periods)
+    {
+        if period.start <= world.now() {
             periods.push((
                 Time::from_micros(period.start),
-                Time::from_micros(period.end.min(world.now)),
+                Time::from_micros(period.end.min(world.now())),
                 faults.clone(),
             ));
         }
@@ -193,20 +203,20 @@ fn stable_periods(world: &World) -> Vec<(Time, Time, FaultState)> {
 /// fault that ends at this moment can still take away the excuse of a call that ends at it, too.
 fn past_calls(world: &World, first: usize) -> usize {
     // An exploration has no deadlines, and goes back to states with fewer calls.
-    if world.fault_log.is_none() {
+    if world.observers.fault_log().is_none() {
         return 0;
     }
     let calls = world.calls()[first..].iter();
     calls
-        .take_while(|call| call.ended.is_some_and(|ended| ended < world.now))
+        .take_while(|call| call.ended.is_some_and(|ended| ended < world.now()))
         .count()
 }
 
 /// Returns when the last fault ends or the last call began, whichever is later.
 fn last_activity(world: &World) -> u64 {
     let fault = world
-        .fault_log
-        .as_ref()
-        .map_or(world.now, FaultLog::last_change);
-    fault.max(world.last_called())
+        .observers
+        .fault_log()
+        .map_or(world.now(), FaultLog::last_change);
+    fault.max(world.clients.last_called())
 }

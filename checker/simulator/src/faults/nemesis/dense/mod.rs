@@ -174,7 +174,7 @@ impl DenseRun<'_, '_> {
         self.stop_minority();
         self.release_in_majority();
 
-        let old_messages = self.nemesis.target.world().held_messages();
+        let old_messages = self.nemesis.target.world().network.held_messages();
         self.reseed(Stage::Step, 0);
         self.work();
 
@@ -216,17 +216,17 @@ impl DenseRun<'_, '_> {
         }
         let mut filter = self.nemesis.holding_filter();
         filter.stopped_shapes = 1.0;
-        self.nemesis.target.world().filter_messages(filter);
+        self.nemesis.target.world().network.filter_messages(filter);
         if self.chance(0.6) {
             self.nemesis.end_outages();
         }
 
         let end = self.nemesis.now() + self.nemesis.failover_time() / 2;
-        let older = self.nemesis.target.world().held_messages();
+        let older = self.nemesis.target.world().network.held_messages();
         let (mut writers, mut attempts) = (Vec::new(), 0);
         self.take_step();
         while writers.len() < 2 && attempts < SILENT_ATTEMPTS && self.nemesis.step_until(end) {
-            let sightings = self.nemesis.target.world().sightings.iter_mut();
+            let sightings = self.nemesis.target.world().observers.sightings.iter_mut();
             for callback in sightings.flat_map(|seen| seen.callbacks.drain(..)) {
                 attempts += usize::from(callback.sends > 0);
                 if callback.writes > 0 && !writers.contains(&callback.node) {
@@ -238,8 +238,8 @@ impl DenseRun<'_, '_> {
         // Nodes that ask before they write become rivals only if all get their answers at once.
         if writers.is_empty() {
             filter.stopped_shapes = 0.0;
-            self.nemesis.target.world().filter_messages(filter);
-            for message in self.nemesis.target.world().held_messages() {
+            self.nemesis.target.world().network.filter_messages(filter);
+            for message in self.nemesis.target.world().network.held_messages() {
                 if !older.contains(&message) {
                     self.nemesis.release(message);
                 }
@@ -296,7 +296,7 @@ impl DenseRun<'_, '_> {
             filter.separate(&self.minority, &others);
         }
         self.round.filter = filter;
-        self.nemesis.target.world().filter_messages(filter);
+        self.nemesis.target.world().network.filter_messages(filter);
 
         self.nemesis.end_outages();
         if !may_filter {
@@ -310,7 +310,12 @@ impl DenseRun<'_, '_> {
         for node in self.majority.clone() {
             let chance = if was_cut_off.contains(&node) {
                 self.chances.restart_returning
-            } else if node == self.active && !self.nemesis.target.world().has_unsynced(node) {
+            } else if node == self.active
+                && !self.nemesis.target.world().nodes[node]
+                    .own
+                    .disk
+                    .has_unsynced()
+            {
                 self.chances.restart_pivot / 3.0
             } else {
                 self.chances.restart_pivot
@@ -336,7 +341,7 @@ impl DenseRun<'_, '_> {
         self.take_step();
         self.round.has_served = false;
 
-        for message in self.nemesis.target.world().held_messages() {
+        for message in self.nemesis.target.world().network.held_messages() {
             let is_inside =
                 self.majority.contains(&message.from) && self.majority.contains(&message.to);
             if is_inside && self.chance(self.chances.release_held) {

@@ -18,7 +18,7 @@ impl DenseRun<'_, '_> {
 
             let step = self.take_step();
             let world = self.nemesis.target.world();
-            if self.round.has_served || !self.majority.iter().all(|node| world.is_up(*node)) {
+            if self.round.has_served || !self.majority.iter().all(|node| world.nodes.is_up(*node)) {
                 return;
             }
             let Some(step) = step else {
@@ -40,7 +40,9 @@ impl DenseRun<'_, '_> {
     }
 
     fn needs_call(&mut self) -> bool {
-        if self.round.has_just_called || self.nemesis.target.world().has_messages_in_flight() {
+        if self.round.has_just_called
+            || self.nemesis.target.world().network.has_messages_in_flight()
+        {
             return false;
         }
         self.round.has_just_called = true;
@@ -65,6 +67,7 @@ impl DenseRun<'_, '_> {
         let (world, round) = (self.nemesis.target.world(), &mut self.round);
         let mut step = None;
         for callback in world
+            .observers
             .sightings
             .iter_mut()
             .flat_map(|seen| seen.callbacks.drain(..))
@@ -106,7 +109,7 @@ impl DenseRun<'_, '_> {
         }
         let mut filter = self.round.filter;
         filter.stopped_shapes = 1.0;
-        self.nemesis.target.world().filter_messages(filter);
+        self.nemesis.target.world().network.filter_messages(filter);
 
         let longest = self.nemesis.failover_time() / 4;
         let length = self.nemesis.random.at_any_scale(40 * MS, longest);
@@ -115,6 +118,7 @@ impl DenseRun<'_, '_> {
         self.nemesis
             .target
             .world()
+            .network
             .filter_messages(self.round.filter);
     }
 
@@ -130,7 +134,7 @@ impl DenseRun<'_, '_> {
             self.call(node, self.chances.read);
         }
         if self.chance(self.chances.release_to_active) {
-            let mut held = self.nemesis.target.world().held_messages();
+            let mut held = self.nemesis.target.world().network.held_messages();
             held.retain(|message| message.to == self.active);
             if !held.is_empty() {
                 let message = *self.nemesis.random.pick(&held);

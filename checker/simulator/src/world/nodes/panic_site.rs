@@ -2,12 +2,12 @@
 
 use formats::panic_site::PanicSite;
 
-use super::World;
+use super::Nodes;
 use crate::basics::outline::outline;
 use crate::basics::panics::catch;
 use crate::basics::stack;
 
-impl World {
+impl Nodes {
     /// Returns the stack and the state of the node whose callback has panicked, if stacks are being
     /// recorded.
     pub fn panic_site(&self) -> Option<PanicSite> {
@@ -18,7 +18,7 @@ impl World {
 
         let (node, _) = self.inside?;
         let functions = stack::take()?;
-        let actor = self.slots[node.index()].actor.as_ref()?;
+        let actor = self[node].actor.as_ref()?;
 
         // A custom `Debug` may rely on the very invariant that the callback has broken.
         let state = catch(|| actor.debug()).unwrap_or_default();

@@ -4,11 +4,13 @@
 
 use std::collections::VecDeque;
 
-use super::network::{bit, bits};
-use super::{Delivery, Event, LATENCY, Treatment, World};
 use crate::NodeId;
 use crate::basics::random::{combine, threshold};
 use crate::plan::MessageKey;
+use crate::world::bits::{bit, bits};
+use crate::world::observers::Observers;
+use crate::world::scheduler::{Delivery, Event, LATENCY, Scheduler};
+use crate::world::weather::Treatment;
 
 /// How many messages of one shape are held for a link. Otherwise, most would be heartbeats.
 const HELD_OF_A_SHAPE: usize = 2;
@@ -50,8 +52,8 @@ impl MessageFilter {
 
 /// The messages that the nemesis controls.
 #[derive(Default)]
-pub(crate) struct Held {
-    filter: MessageFilter,
+pub(super) struct Held {
+    pub filter: MessageFilter,
     /// The keys of the messages in flight, and when they are due.
     in_flight: VecDeque<(MessageKey, u64)>,
     messages: Vec<HeldMessage>,
@@ -66,48 +68,62 @@ struct HeldMessage {
     is_copy: bool,
 }
 
-impl Held {
-    #[inline(never)]
-    pub(super) fn track(&mut self, key: MessageKey, due: u64) {
-        self.in_flight.push_back((key, due));
+impl HeldMessage {
+    fn lose(&self, scheduler: &mut Scheduler, observers: &mut Observers) {
+        scheduler.store.drop_message(self.delivery.message);
+        let treatment = Treatment {
+            lost: !self.is_copy,
+            ..Treatment::default()
+        };
+        observers.history.hit_message(self.key, treatment);
+    }
+
+    /// Keeps deadlines from counting the time since the message was sent.
+    fn report_unreliable(&self, now: u64, observers: &mut Observers) {
+        observers.add_unreliable(self.due - LATENCY..now);
     }
 }
 
-impl World {
-    /// Filters the messages that arrive from now on, if they were sent after the first such call.
-    pub fn filter_messages(&mut self, filter: MessageFilter) {
-        self.held.get_or_insert_default().filter = filter;
+impl Held {
+    #[inline(never)]
+    pub fn track(&mut self, key: MessageKey, due: u64) {
+        self.in_flight.push_back((key, due));
     }
 
-    /// Returns whether a message is on its way to the filter.
     pub fn has_messages_in_flight(&self) -> bool {
-        self.held
-            .as_ref()
-            .is_some_and(|held| !held.in_flight.is_empty())
+        !self.in_flight.is_empty()
     }
 
-    /// Returns the held messages, oldest first.
-    pub fn held_messages(&self) -> Vec<MessageKey> {
-        let messages = self.held.iter().flat_map(|held| &held.messages);
-        messages.map(|message| message.key).collect()
+    pub fn keys(&self) -> Vec<MessageKey> {
+        self.messages.iter().map(|message| message.key).collect()
     }
 
     /// Applies the filter to an event. Returns whether it was a message that must not arrive.
     #[inline(never)]
-    pub(super) fn is_filtered_out(&mut self, event: Event) -> bool {
-        let (Some(held), Event::Deliver(delivery)) = (&mut self.held, event) else {
+    pub fn filter_out(
+        &mut self,
+        event: Event,
+        scheduler: &mut Scheduler,
+        observers: &mut Observers,
+    ) -> bool {
+        let Event::Deliver(delivery) = event else {
             return false;
         };
-        let arriving = (delivery.from, delivery.to, delivery.contents, self.now);
-        let mut in_flight = held.in_flight.iter();
+        let arriving = (
+            delivery.from,
+            delivery.to,
+            delivery.contents,
+            scheduler.now(),
+        );
+        let mut in_flight = self.in_flight.iter();
         let index =
             in_flight.position(|(key, due)| (key.from, key.to, key.contents, *due) == arriving);
-        let Some((key, due)) = index.and_then(|index| held.in_flight.remove(index)) else {
+        let Some((key, due)) = index.and_then(|index| self.in_flight.remove(index)) else {
             return false;
         };
 
-        let filter = held.filter;
-        let shape = self.store.shape_of_message(delivery.message);
+        let filter = self.filter;
+        let shape = scheduler.store.shape_of_message(delivery.message);
         let is_stopped = filter.stops(key, shape);
         let mut message = HeldMessage {
             key,
@@ -118,24 +134,23 @@ impl World {
         };
 
         if is_stopped {
-            self.log_unreliable_since(due);
+            message.report_unreliable(scheduler.now(), observers);
             if filter.holds_stopped {
-                self.hold(message);
+                self.hold(message, scheduler, observers);
             } else {
-                self.drop_held(&message);
+                message.lose(scheduler, observers);
             }
         } else if filter.holds_copies {
-            message.delivery.message = self.store.copy_message(delivery.message);
-            self.hold(message);
+            message.delivery.message = scheduler.store.copy_message(delivery.message);
+            self.hold(message, scheduler, observers);
         }
         is_stopped
     }
 
-    fn hold(&mut self, message: HeldMessage) {
-        let Some(held) = &mut self.held else { return };
+    fn hold(&mut self, message: HeldMessage, scheduler: &mut Scheduler, observers: &mut Observers) {
         let kind = |message: &HeldMessage| (message.key.from, message.key.to, message.shape);
         let mut similar =
-            (0..held.messages.len()).filter(|index| kind(&held.messages[*index]) == kind(&message));
+            (0..self.messages.len()).filter(|index| kind(&self.messages[*index]) == kind(&message));
         let similar: [_; HELD_OF_A_SHAPE] = std::array::from_fn(|_| similar.next());
 
         // Any of them may give way, so that some held messages get very old.
@@ -143,52 +158,38 @@ impl World {
         let is_full = similar.iter().all(Option::is_some);
         let replaced = similar[choice as usize].filter(|_| is_full);
 
-        held.messages.push(message);
+        self.messages.push(message);
         if let Some(index) = replaced {
-            let replaced = held.messages.remove(index);
-            self.drop_held(&replaced);
+            self.messages.remove(index).lose(scheduler, observers);
         }
-    }
-
-    fn drop_held(&mut self, message: &HeldMessage) {
-        self.store.drop_message(message.delivery.message);
-        let treatment = Treatment {
-            lost: !message.is_copy,
-            ..Treatment::default()
-        };
-        self.standing.hit_message(message.key, treatment);
     }
 
     /// Lets a message arrive now, if it is still held.
-    pub fn release(&mut self, key: MessageKey) {
-        let Some(held) = &mut self.held else { return };
-        let Some(index) = held.messages.iter().position(|message| message.key == key) else {
+    pub fn release(
+        &mut self,
+        key: MessageKey,
+        scheduler: &mut Scheduler,
+        observers: &mut Observers,
+    ) {
+        let Some(index) = self.messages.iter().position(|message| message.key == key) else {
             return;
         };
-        let message = held.messages.remove(index);
+        let message = self.messages.remove(index);
 
         let mut treatment = Treatment::default();
         if message.is_copy {
-            treatment.copy_after = Some(self.now - message.due);
+            treatment.copy_after = Some(scheduler.now() - message.due);
         } else {
-            treatment.delay = self.now - message.due;
+            treatment.delay = scheduler.now() - message.due;
         }
-        self.standing.hit_message(key, treatment);
-        self.log_unreliable_since(message.due);
-        self.queue.push(self.now, Event::Deliver(message.delivery));
+        observers.history.hit_message(key, treatment);
+        message.report_unreliable(scheduler.now(), observers);
+        scheduler.push_now(Event::Deliver(message.delivery));
     }
 
-    /// Removes the filter, and loses the messages that are still held.
-    pub fn lose_held(&mut self) {
-        for message in self.held.take().into_iter().flat_map(|held| held.messages) {
-            self.drop_held(&message);
-        }
-    }
-
-    /// Keeps deadlines from counting the time since a message with this due time was sent.
-    fn log_unreliable_since(&mut self, due: u64) {
-        if let Some(log) = &mut self.fault_log {
-            log.add_unreliable(due - LATENCY..self.now);
+    pub fn lose_all(&self, scheduler: &mut Scheduler, observers: &mut Observers) {
+        for message in &self.messages {
+            message.lose(scheduler, observers);
         }
     }
 }

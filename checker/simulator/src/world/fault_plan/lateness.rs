@@ -10,7 +10,7 @@ use crate::plan::TimerKey;
 /// The timers that fire late. A run creates this only if it plans such timers, or if a plan will be made from it:
 /// looking at a timer costs as much as formatting it.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lateness {
+pub(super) struct Lateness {
     planned: HashMap<TimerKey, u64>,
     copies: HashMap<(NodeId, u64), u32>,
     /// The key of every timer that was set, by its id.
@@ -32,8 +32,8 @@ impl Lateness {
         })
     }
 
-    /// Records a timer that is being set. Returns how late it will fire, in microseconds.
-    pub fn of_timer(&mut self, node: NodeId, id: u32, timer: &str) -> u64 {
+    /// Records a timer that is being set. Returns its key, and how late it will fire, in microseconds.
+    pub fn of_timer(&mut self, node: NodeId, id: u32, timer: &str) -> (TimerKey, u64) {
         let timer = fingerprint(timer);
         let copies = self.copies.entry((node, timer)).or_insert(0);
         let key = TimerKey {
@@ -43,7 +43,7 @@ impl Lateness {
         };
         *copies += 1;
         self.keys.insert(id, key);
-        self.planned.get(&coarse(key)).copied().unwrap_or(0)
+        (key, self.planned.get(&coarse(key)).copied().unwrap_or(0))
     }
 }
 

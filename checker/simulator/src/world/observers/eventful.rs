@@ -2,6 +2,7 @@
 
 use crate::NodeId;
 use crate::plan::MessageKey;
+use crate::world::nodes::SyncPoint;
 
 /// Where faults could be placed on a run.
 #[derive(Debug, Default)]
@@ -29,31 +30,5 @@ impl Eventful {
             moments: new(self.moments, &other.moments, most),
             syncs: new(self.syncs, &other.syncs, most),
         }
-    }
-}
-
-/// A sync during a callback: a place for a crash.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct SyncPoint {
-    /// The time of the sync, in microseconds.
-    pub at: u64,
-    pub node: NodeId,
-    /// Counts the node's syncs at this time; 1 is the first.
-    pub sync: u32,
-    /// Whether the node sent anything since the sync before. If so, a crash here that loses unsynced writes undoes
-    /// state that others have already heard about.
-    pub said_before: bool,
-    /// Whether a crash here can keep only a part of the writes.
-    pub may_tear: bool,
-    /// Whether the callback sent or synced anything afterward. If so, a crash right after this sync keeps the written
-    /// state hidden from the others.
-    pub more_after: bool,
-}
-
-impl SyncPoint {
-    /// Returns the crashes at this sync that differ from all other crashes, each as whether it loses unsynced writes.
-    pub fn crashes(self) -> impl Iterator<Item = bool> {
-        let losing = (self.said_before || self.may_tear).then_some(true);
-        losing.into_iter().chain(self.more_after.then_some(false))
     }
 }

@@ -7,13 +7,13 @@
 //! gap, states and messages are truncated to 16 KiB each, within a total of 8 MiB for the middle of
 //! the run and 8 MiB for the end.
 
-use super::Limits;
 use crate::basics::{call_sites, cut, marks, pulse};
 use crate::node::payload::Payload;
 use crate::trace::{
     Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage, TraceSpan, TraceSpanKind,
     TraceTimer,
 };
+use crate::world::limits::Limits;
 use crate::{NodeId, Time};
 use formats::event::EventKind;
 use formats::label::LONGEST;
@@ -43,6 +43,7 @@ const TIMERS: usize = 16;
 /// A trace under construction.
 pub(crate) struct Recorder {
     trace: Trace,
+    limits: Limits,
     nodes: Vec<Followed>,
     /// Spans that have not ended yet.
     open: Vec<TraceSpan>,
@@ -78,8 +79,9 @@ struct Followed {
 }
 
 impl Recorder {
-    pub fn new(nodes: Vec<String>, events: usize) -> Recorder {
+    pub fn new(nodes: Vec<String>, events: usize, limits: Limits) -> Recorder {
         Recorder {
+            limits,
             nodes: vec![Followed::default(); nodes.len()],
             trace: Trace {
                 format: TRACE_FORMAT,
@@ -113,7 +115,8 @@ impl Recorder {
     }
 
     /// The run has had this many events. Near its end, every callback is recorded.
-    pub fn reach(&mut self, events: u64, now: u64, limits: &Limits) {
+    pub fn reach(&mut self, events: u64, now: u64) {
+        let limits = self.limits;
         if let Some((start, end)) = limits.traced_period {
             self.windows_left = 0;
             self.call_windows_left = 0;

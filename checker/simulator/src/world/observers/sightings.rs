@@ -2,11 +2,13 @@
 
 use std::ops::Range;
 
-use super::{Callback, World};
 use crate::NodeId;
 use crate::basics::random::{combine, mix};
 use crate::node::context::Action;
+use crate::node::store::Handle;
 use crate::plan::MessageKey;
+use crate::world::nodes::{Callback, Slot};
+use crate::world::scheduler::Scheduler;
 
 /// Only the beginning of a run is recorded: every detour has to repeat all that comes before it.
 const MOST_EVENTS: u64 = 4_000;
@@ -74,62 +76,61 @@ pub(crate) struct Sent {
     pub shape: u64,
 }
 
-impl World {
-    /// Records the messages from now on, and the callbacks from this time on.
-    pub fn sight_from(&mut self, since: u64) {
-        self.sightings = Some(Box::new(Sightings {
+impl Sightings {
+    /// Records the messages of these slots from now on, and their callbacks from `since` on.
+    pub fn since(since: u64, slots: usize) -> Sightings {
+        Sightings {
             since,
             last_event: MOST_EVENTS,
-            nodes: vec![Past::default(); self.slots.len()],
+            nodes: vec![Past::default(); slots],
             ..Sightings::default()
-        }));
+        }
     }
 
-    /// Records all callbacks from now on, however long the run gets.
-    pub fn sight_all(&mut self) {
-        self.sight_from(self.now);
-        if let Some(sightings) = &mut self.sightings {
-            sightings.last_event = u64::MAX;
+    /// Records callbacks however long the run gets.
+    pub fn unlimited(self) -> Sightings {
+        Sightings {
+            last_event: u64::MAX,
+            ..self
         }
     }
 
     #[cold]
-    pub(super) fn sight_send(&mut self, key: MessageKey, message: super::Handle) {
-        if let Some(sightings) = self
-            .sightings
-            .as_mut()
-            .filter(|_| self.events < MOST_EVENTS)
-        {
-            let (at, shape) = (self.now, self.store.shape_of_message(message));
-            sightings.sent.push(Sent { at, key, shape });
+    pub(super) fn add_send(&mut self, key: MessageKey, message: Handle, scheduler: &Scheduler) {
+        if scheduler.events() < MOST_EVENTS {
+            let (at, shape) = (scheduler.now(), scheduler.store.shape_of_message(message));
+            self.sent.push(Sent { at, key, shape });
         }
     }
 
     #[cold]
-    pub(super) fn sight_delivery(&mut self, from: NodeId, message: super::Handle) {
-        if let Some(sightings) = self.sightings.as_mut().filter(|it| self.now >= it.since) {
-            sightings.input = Some((from, self.store.shape_of_message(message)));
+    pub(super) fn add_delivery(&mut self, from: NodeId, message: Handle, scheduler: &Scheduler) {
+        if scheduler.now() >= self.since {
+            self.input = Some((from, scheduler.store.shape_of_message(message)));
         }
     }
 
     /// Records a callback that has returned, before its actions take effect.
     #[cold]
-    pub(super) fn sight(&mut self, node: NodeId, callback: Callback) {
-        let Some(sightings) = &mut self.sightings else {
-            return;
-        };
-        let slot = &self.slots[node.index()];
+    pub(super) fn add_callback(
+        &mut self,
+        node: NodeId,
+        callback: Callback,
+        slot: &Slot,
+        scheduler: &Scheduler,
+    ) {
+        let (now, events) = (scheduler.now(), scheduler.events());
         let writes = slot.own.disk.writes();
-        let past = &mut sightings.nodes[node.index()];
+        let past = &mut self.nodes[node.index()];
         let written = writes - std::mem::replace(&mut past.writes, writes);
-        let (from, input) = sightings.input.take().unwrap_or((node, callback as u64));
-        if self.now < sightings.since || sightings.is_over || self.events >= sightings.last_event {
+        let (from, input) = self.input.take().unwrap_or((node, callback as u64));
+        if now < self.since || self.is_over || events >= self.last_event {
             return;
         }
         // A set, as bits: how many nodes get a message, and how many calls an answer, makes no new kind.
         let outputs = slot.own.actions.iter().fold(0, |outputs, action| {
             let shape = match *action {
-                Action::Send { message, .. } => self.store.shape_of_message(message),
+                Action::Send { message, .. } => scheduler.store.shape_of_message(message),
                 Action::Reply { response, .. } => !slot.own.responses[response].shape(),
                 Action::SetTimer { .. } => 1,
                 Action::CancelTimer { .. } => 2,
@@ -138,13 +139,9 @@ impl World {
             outputs | 1 << (mix(shape) % 64)
         });
         let syncs = slot.own.disk.syncs().len() as u32;
-        let first = match slot.synced {
-            (at, count) if at == self.now => count + 1,
-            _ => 1,
-        };
-        let speaks = |action: &Action| matches!(action, Action::Send { .. } | Action::Reply { .. });
+        let first = slot.syncs_at(now) + 1;
         let is_dirty = slot.own.disk.has_unsynced();
-        let is_exposed = is_dirty && slot.own.actions.iter().any(speaks);
+        let is_exposed = is_dirty && slot.own.actions.iter().any(Action::is_output);
         let sends = slot
             .own
             .actions
@@ -155,8 +152,8 @@ impl World {
         if signature != past.signature {
             (past.before, past.signature) = (past.signature, signature);
         }
-        sightings.callbacks.push(Sighting {
-            at: self.now,
+        self.callbacks.push(Sighting {
+            at: now,
             node,
             from,
             signature,
@@ -166,8 +163,8 @@ impl World {
             writes: written,
             sends: u8::try_from(sends.count()).unwrap_or(u8::MAX),
             is_dirty,
-            events: self.events,
-            is_checking: sightings.is_checking,
+            events,
+            is_checking: self.is_checking,
         });
     }
 }

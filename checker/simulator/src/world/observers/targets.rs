@@ -1,8 +1,8 @@
 //! The messages and timers that faults hit, and those that another run has in the same positions.
 
-use super::World;
 use crate::node::store::Handle;
 use crate::plan::{MessageKey, TimerKey};
+use crate::world::scheduler::Scheduler;
 use crate::{NodeId, Time};
 
 /// When a message was sent, and on which link. A timer is on the link from its node to itself.
@@ -39,29 +39,24 @@ pub(crate) struct Targets {
     pub called: Vec<Option<Time>>,
 }
 
-impl World {
+impl Targets {
     /// Records the targets that faults hit, and those in these positions.
-    pub fn watch_targets(&mut self, watched: Vec<Position>) {
-        self.targets = Some(Box::new(Targets {
+    pub(super) fn watching(watched: Vec<Position>) -> Targets {
+        Targets {
             watched,
             ..Targets::default()
-        }));
-    }
-
-    /// Returns what was recorded, which is nothing without [`World::watch_targets`].
-    pub fn take_targets(&mut self) -> Targets {
-        let Some(targets) = self.targets.take() else {
-            return Targets::default();
-        };
-        Targets {
-            called: self.calls().iter().map(|call| call.called).collect(),
-            ..*targets
         }
     }
 
     /// Notes a message that is being sent, or a timer that is being set.
     #[cold]
-    pub(super) fn note_target(&mut self, key: TargetKey, value: Handle, is_hit: bool) {
+    pub(super) fn add(
+        &mut self,
+        key: TargetKey,
+        value: Handle,
+        is_hit: bool,
+        scheduler: &Scheduler,
+    ) {
         let (from, to) = match key {
             TargetKey::Message(message) => (message.from, message.to),
             TargetKey::Timer(timer) => (timer.node, timer.node),
@@ -69,17 +64,15 @@ impl World {
         let position = Position {
             from,
             to,
-            at: self.now,
+            at: scheduler.now(),
         };
 
-        if let Some(targets) = &mut self.targets
-            && (is_hit || targets.watched.contains(&position))
-        {
+        if is_hit || self.watched.contains(&position) {
             let text = match key {
-                TargetKey::Message(_) => self.store.show_message(value),
-                TargetKey::Timer(_) => self.store.show_timer(value),
+                TargetKey::Message(_) => scheduler.store.show_message(value),
+                TargetKey::Timer(_) => scheduler.store.show_timer(value),
             };
-            targets.seen.push(Target {
+            self.seen.push(Target {
                 key,
                 position,
                 text,

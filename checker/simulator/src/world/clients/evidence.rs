@@ -8,7 +8,7 @@
 //! finds the blamed peeks again. A debugger's run is made only once, so its breakpoint lists them,
 //! from the `peeks` of the evidence.
 
-use super::{CallState, Status, UNSEEN, World};
+use super::{CallState, Clients, Status, UNSEEN};
 use crate::Time;
 use crate::basics::blame::{Blame, BlamedCall, CallKey};
 use crate::evidence::Evidence;
@@ -28,31 +28,30 @@ impl CallState {
     }
 }
 
-impl World {
+impl Clients {
     /// Returns the numbers of the peeks that a failure is about. A trace has them only if it knows them from the start.
     pub fn blamed_peeks(&self, blame: &Blame) -> Vec<usize> {
         let calls = blame.calls.iter();
         calls
             .filter(|call| !matches!(call, BlamedCall::Recorded(_)))
             .filter_map(|call| self.find_call(call))
-            .filter(|call| self.calls()[*call].client == UNSEEN)
+            .filter(|call| self.calls[*call].client == UNSEEN)
             .collect()
     }
 
     /// Returns `None` if the blame names a call of another history, which a check can make up.
-    pub(super) fn evidence(&self, blame: &Blame) -> Option<Evidence> {
+    pub fn evidence(&self, blame: &Blame) -> Option<Evidence> {
         let mut blamed = Vec::new();
         for call in &blame.calls {
             match (self.find_call(call), call) {
-                (Some(found), _) => blamed.push(&self.calls()[found]),
+                (Some(found), _) => blamed.push(&self.calls[found]),
                 (None, BlamedCall::Recorded(_)) => return None,
                 // The next call must not take the place of a wrong answer.
                 (None, _) => break,
             }
         }
 
-        let calls = blamed.iter().map(|call| call.traced);
-        let calls = distinct(calls.take_while(|traced| *traced != usize::MAX));
+        let calls = distinct(blamed.iter().map_while(|call| call.traced));
         let nodes = blame.nodes.iter().chain(blamed.iter().map(|it| &it.node));
         let nodes = distinct(nodes.map(|node| node.index()));
 
@@ -63,7 +62,7 @@ impl World {
     }
 
     fn find_call(&self, blamed: &BlamedCall) -> Option<usize> {
-        let mut calls = self.calls().iter();
+        let mut calls = self.calls.iter();
         match blamed {
             BlamedCall::AnsweredAt(node, time) => calls.rposition(|call| {
                 call.node == *node

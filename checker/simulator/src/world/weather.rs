@@ -1,9 +1,7 @@
-//! The network: which messages are lost, duplicated, delayed or stopped by a partition.
+//! Decides which messages are lost, duplicated or delayed.
 
 use formats::order::OrderBy;
 
-use super::copies::Copies;
-use crate::NodeId;
 use crate::basics::fingerprint::rounded;
 use crate::basics::random::{combine, mix};
 use crate::fault::Fault;
@@ -39,128 +37,28 @@ pub(crate) struct Treatment {
     pub delay: u64,
 }
 
-/// An active partition, with its nodes as bits.
-struct Cut {
-    id: usize,
-    from: u64,
-    to: u64,
-}
-
-/// Distinguishes equal messages, and decides what happens to each.
-pub(crate) struct Network {
-    pub weather: Weather,
-    copies: Copies,
-    cuts: Vec<Cut>,
-    /// The two copies of each liar, as bits.
-    pairs: Vec<u64>,
-}
-
-/// The id of partitions that a script makes. The id of a planned partition is the index of its fault.
-pub(crate) const SCRIPTED: usize = usize::MAX;
-
-impl Network {
-    pub fn new(weather: Weather, copies: Copies) -> Network {
-        Network {
-            weather,
-            copies,
-            cuts: Vec::new(),
-            pairs: Vec::new(),
-        }
-    }
-
-    /// Returns the memory of the counts, for the next run.
-    pub fn take_copies(&mut self) -> Copies {
-        let mut copies = std::mem::take(&mut self.copies);
-        copies.clear();
-        copies
-    }
-
-    /// Returns the key of the next message with these contents on this link.
+impl Treatment {
+    /// Returns whether any fault hits the message.
     #[inline(always)]
-    pub fn key(&mut self, from: NodeId, to: NodeId, contents: u64) -> MessageKey {
-        // The contents are already a hash, so one multiplication is enough to mix in the link.
-        let link = (from.index() as u64) << 16 | to.index() as u64 | 1 << 32;
-        let copy = self
-            .copies
-            .count(contents ^ link.wrapping_mul(0x9e37_79b9_7f4a_7c15));
-        MessageKey {
-            from,
-            to,
-            contents,
-            copy,
-        }
+    pub fn is_fault(self) -> bool {
+        self != Treatment::default()
     }
 
-    /// Returns whether no message has a fault.
-    #[inline]
-    pub fn is_calm(&self) -> bool {
-        matches!(self.weather, Weather::Calm) && self.cuts.is_empty()
+    /// Returns how late the message or its duplicate is, whichever arrives last.
+    #[inline(always)]
+    pub fn longest_delay(self) -> u64 {
+        self.delay.max(self.copy_after.unwrap_or(0))
     }
+}
 
+impl Weather {
     /// Returns what happens to this message.
     #[inline(always)]
     pub fn treatment(&self, key: MessageKey) -> Treatment {
-        match &self.weather {
+        match self {
             Weather::Calm => Treatment::default(),
             Weather::Drawn(odds) => odds.draw(key),
             Weather::Planned(faults) => faults.of(key),
-        }
-    }
-
-    pub fn cut(&mut self, id: usize, from: u64, to: u64, one_way: bool) {
-        self.cuts.push(Cut { id, from, to });
-        if !one_way {
-            self.cuts.push(Cut {
-                id,
-                from: to,
-                to: from,
-            });
-        }
-        self.keep_pairs_together();
-    }
-
-    /// Puts the second copy of a liar on the same side of every partition as the first.
-    pub fn pair(&mut self, first: NodeId, second: NodeId) {
-        self.pairs.push(bits(&[first, second]));
-        self.keep_pairs_together();
-    }
-
-    fn keep_pairs_together(&mut self) {
-        for pair in &self.pairs {
-            let sides = self
-                .cuts
-                .iter_mut()
-                .flat_map(|cut| [&mut cut.from, &mut cut.to]);
-            for side in sides.filter(|side| **side & pair != 0) {
-                *side |= pair;
-            }
-        }
-    }
-
-    pub fn mend(&mut self, id: usize) {
-        self.cuts.retain(|cut| cut.id != id);
-    }
-
-    pub fn mend_all(&mut self) {
-        self.cuts.clear();
-    }
-
-    /// Returns the nodes that this node's messages do not reach, as bits.
-    pub fn cut_from(&self, from: NodeId) -> u64 {
-        let cuts = self.cuts.iter().filter(|cut| cut.from & bit(from) != 0);
-        cuts.fold(0, |to, cut| to | cut.to)
-    }
-
-    pub fn has_cuts(&self) -> bool {
-        !self.cuts.is_empty()
-    }
-
-    pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        !self.cuts.is_empty() && {
-            let (from, to) = (bit(from), bit(to));
-            self.cuts
-                .iter()
-                .any(|cut| cut.from & from != 0 && cut.to & to != 0)
         }
     }
 }
@@ -229,14 +127,4 @@ impl Treatments {
 fn coarse(key: MessageKey) -> MessageKey {
     let contents = rounded(key.contents);
     MessageKey { contents, ..key }
-}
-
-/// Returns a node as a bit of a group.
-pub(crate) fn bit(node: NodeId) -> u64 {
-    1 << node.index()
-}
-
-/// Returns a group of nodes as bits.
-pub(crate) fn bits(nodes: &[NodeId]) -> u64 {
-    nodes.iter().fold(0, |bits, node| bits | bit(*node))
 }

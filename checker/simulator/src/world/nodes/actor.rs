@@ -8,6 +8,28 @@ use crate::node::payload::{Payload, unwrap};
 use crate::node::store::{Handle, Store, Typed};
 use crate::{Call, Context, Node, NodeId};
 
+/// The callbacks of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Callback {
+    Start,
+    Request,
+    Message,
+    Timer,
+    Disconnect,
+}
+
+impl Callback {
+    pub fn name(self) -> &'static str {
+        match self {
+            Callback::Start => "on_start",
+            Callback::Request => "on_request",
+            Callback::Message => "on_message",
+            Callback::Timer => "on_timer",
+            Callback::Disconnect => "on_disconnect",
+        }
+    }
+}
+
 /// The callbacks of a [`Node`], for an event loop that does not know its types.
 pub(crate) trait Actor: Any {
     fn start(&mut self, own: &mut Own, store: &mut dyn Store);

@@ -47,17 +47,23 @@ pub(crate) struct Delivery {
     pub passes_cuts: bool,
 }
 
+impl Delivery {
+    /// Returns a message that is not in a trace, and that partitions stop.
+    #[inline(always)]
+    pub fn new(from: NodeId, to: NodeId, message: Handle, contents: u64) -> Delivery {
+        Delivery {
+            from,
+            to,
+            contents,
+            message,
+            traced: UNTRACED,
+            passes_cuts: false,
+        }
+    }
+}
+
 /// The trace index of a message in a run that records no trace.
 pub(crate) const UNTRACED: u32 = u32::MAX;
-
-/// A timer that is running.
-#[derive(Clone, Copy)]
-pub(crate) struct Running {
-    pub id: u32,
-    pub timer: Handle,
-    /// The time from setting the timer until it fires, in microseconds on the node's clock.
-    pub after: u64,
-}
 
 /// The position of an event in the order of events: its time, and its number among all events of the run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

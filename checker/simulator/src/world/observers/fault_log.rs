@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
-use super::World;
-use super::network::bit;
 use crate::NodeId;
+use crate::world::bits::bit;
+use crate::world::nodes::Nodes;
 
 /// The crashes, pauses, rebuilds and partitions that are in effect at some moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -96,7 +96,6 @@ impl FaultState {
 }
 
 /// The faults of a run so far. Times are in microseconds.
-#[derive(Default)]
 pub(crate) struct FaultLog {
     /// Each state, with the time at which it began.
     states: Vec<(u64, FaultState)>,
@@ -105,8 +104,42 @@ pub(crate) struct FaultLog {
 }
 
 impl FaultLog {
+    /// Starts a log in which all of this many nodes count as running.
+    pub(super) fn new(nodes: usize, now: u64) -> FaultLog {
+        let healthy = FaultState {
+            down: 0,
+            paused: 0,
+            rebuilding: 0,
+            cut: vec![0; nodes],
+        };
+        FaultLog {
+            states: vec![(now, healthy)],
+            unreliable: Vec::new(),
+        }
+    }
+
+    /// Adds the present state, if it has changed. `cut_from` returns the nodes that a node's messages
+    /// do not reach, as bits.
+    pub(super) fn add_state(&mut self, nodes: &Nodes, cut_from: &dyn Fn(NodeId) -> u64, now: u64) {
+        let mut state = FaultState {
+            down: 0,
+            paused: 0,
+            rebuilding: nodes.rebuilding().map_or(0, bit),
+            cut: Vec::new(),
+        };
+        for (index, slot) in nodes.slots()[..nodes.count()].iter().enumerate() {
+            state.down |= u64::from(!slot.is_up()) << index;
+            state.paused |= u64::from(slot.is_paused()) << index;
+            state.cut.push(cut_from(NodeId::new(index)));
+        }
+
+        if self.states.last().is_none_or(|(_, last)| *last != state) {
+            self.states.push((now, state));
+        }
+    }
+
     /// Adds the fault of a message or a timer.
-    pub fn add_unreliable(&mut self, mut during: Range<u64>) {
+    pub(super) fn add_unreliable(&mut self, mut during: Range<u64>) {
         // The delay of a held message is known only afterward, and can span earlier entries.
         while let Some(last) = self.unreliable.pop_if(|last| during.start <= last.end) {
             during = last.start.min(during.start)..last.end.max(during.end);
@@ -161,42 +194,5 @@ impl FaultLog {
             }
         }
         stable
-    }
-}
-
-impl World {
-    /// Keeps a log of faults from now on. All nodes count as running.
-    pub fn start_fault_log(&mut self) {
-        let healthy = FaultState {
-            down: 0,
-            paused: 0,
-            rebuilding: 0,
-            cut: vec![0; self.cluster],
-        };
-        self.fault_log = Some(FaultLog {
-            states: vec![(self.now, healthy)],
-            unreliable: Vec::new(),
-        });
-    }
-
-    /// Call this after a crash, a pause, a rebuild or a partition may have begun or ended.
-    pub(super) fn log_fault_state(&mut self) {
-        let Some(log) = &mut self.fault_log else {
-            return;
-        };
-        let mut state = FaultState {
-            down: 0,
-            paused: 0,
-            rebuilding: self.rebuilding.map_or(0, bit),
-            cut: Vec::new(),
-        };
-        for (index, slot) in self.slots[..self.cluster].iter().enumerate() {
-            state.down |= u64::from(slot.actor.is_none()) << index;
-            state.paused |= u64::from(slot.paused.is_some()) << index;
-            state.cut.push(self.network.cut_from(NodeId::new(index)));
-        }
-        if log.states.last().is_none_or(|(_, last)| *last != state) {
-            log.states.push((self.now, state));
-        }
     }
 }
