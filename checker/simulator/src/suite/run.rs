@@ -358,11 +358,8 @@ impl<N: Node> Experiment for Ready<N> {
             },
             Err(_) if is_outside_contract => finish(sim.world, None),
             Err(caught) => {
-                let failure = classify(
-                    caught,
-                    sim.world.nodes.inside().is_some(),
-                    &self.settings.suite,
-                );
+                let is_inside = sim.world.nodes.inside().is_some();
+                let failure = classify(caught, is_inside, &self.settings.suite);
                 // A chart would hide the callback that panicked, or that broke an invariant.
                 let is_asserted = matches!(failure.cause, Cause::Assertion(..));
                 Outcome {

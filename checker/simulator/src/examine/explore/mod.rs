@@ -432,8 +432,8 @@ impl<'a, 'b, 'c> Explorer<'a, 'b, 'c> {
             return (world, failure, Led::Away(message));
         }
         // Such a step could have another effect at another time.
-        let cause = cause
-            .filter(|_| !touched.is_some_and(|node| world.nodes[node].own.has_read_clock.get()));
+        let cause =
+            cause.filter(|_| !touched.is_some_and(|node| world.nodes[node].has_read_clock()));
         if let (Some(message), Some(node)) = (message, touched)
             && world.did_nothing(node, &from.state, self.copying)
         {

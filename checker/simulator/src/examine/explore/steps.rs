@@ -121,7 +121,7 @@ pub(super) fn steps(
         } else if may_fail && all_up && settings.faults.may_crash(node) {
             let losing = false;
             steps.push(Step::Crash { node, losing });
-            if settings.faults.may_lose_unsynced() && world.nodes[node].own.disk.has_unsynced() {
+            if settings.faults.may_lose_unsynced() && world.nodes[node].has_unsynced() {
                 let losing = true;
                 steps.push(Step::Crash { node, losing });
             }

@@ -265,15 +265,8 @@ impl Nemesis<'_> {
     /// Counts the callbacks since the last time. The nth of a kind at a node is rare with a probability of 1/n².
     pub(super) fn take_rare_callback(&mut self) -> Option<NodeId> {
         let mut rare = None;
-        for callback in self
-            .target
-            .world()
-            .observers
-            .sightings
-            .as_mut()?
-            .callbacks
-            .drain(..)
-        {
+        let sightings = self.target.world().observers.sightings.as_mut()?;
+        for callback in sightings.callbacks.drain(..) {
             let count = self
                 .seen
                 .entry(combine(callback.signature, callback.node.index() as u64))

@@ -21,16 +21,12 @@ impl Nemesis<'_> {
 
         for _ in 0..3 {
             let world = self.target.world();
-            let before = Vec::from_iter(
-                nodes
-                    .iter()
-                    .map(|node| world.nodes[*node].own.disk.writes()),
-            );
+            let before = Vec::from_iter(nodes.iter().map(|node| world.nodes[*node].writes()));
             self.complete_call(&nodes, Wanted::Any);
 
             let world = self.target.world();
             let mut writers = nodes.clone();
-            writers.retain(|node| world.nodes[*node].own.disk.writes() > before[node.index()]);
+            writers.retain(|node| world.nodes[*node].writes() > before[node.index()]);
             if (3..LARGEST_GROUP).contains(&writers.len()) {
                 return writers;
             }

@@ -140,12 +140,8 @@ impl<N: Node> Simulation<N> {
     /// Returns the state of the faults at the start and after each change, even one that was undone at once.
     pub fn fault_changes(&self) -> Vec<(Time, FaultState)> {
         self.contract();
-        let periods = self
-            .world
-            .observers
-            .fault_log()
-            .into_iter()
-            .flat_map(FaultLog::periods);
+        let log = self.world.observers.fault_log();
+        let periods = log.into_iter().flat_map(FaultLog::periods);
         periods
             .map(|(period, state)| (Time::from_micros(period.start), state.clone()))
             .collect()
@@ -182,12 +178,8 @@ impl<N: Node> Simulation<N> {
 
 fn stable_periods(world: &World) -> Vec<(Time, Time, FaultState)> {
     let mut periods = Vec::new();
-    for (period, faults) in world
-        .observers
-        .fault_log()
-        .into_iter()
-        .flat_map(FaultLog::stable_periods)
-    {
+    let log = world.observers.fault_log();
+    for (period, faults) in log.into_iter().flat_map(FaultLog::stable_periods) {
         if period.start <= world.now() {
             periods.push((
                 Time::from_micros(period.start),

@@ -99,7 +99,6 @@ impl Held {
     }
 
     /// Applies the filter to an event. Returns whether it was a message that must not arrive.
-    #[inline(never)]
     pub fn filter_out(
         &mut self,
         event: Event,

@@ -313,8 +313,11 @@ impl Nodes {
         self.rebuilding = Some(node);
     }
 
-    /// Ends the rebuild of a replacement if it says that it is done. Returns whether it does.
+    /// Ends the rebuild if this node is the replacement, and says that it is done. Returns whether it is.
     pub(super) fn finish_rebuild(&mut self, node: NodeId) -> bool {
+        if self.rebuilding != Some(node) {
+            return false;
+        }
         let actor = self[node].actor.as_ref();
         let is_done = actor.is_some_and(|actor| !actor.is_rebuilding());
         if is_done {
@@ -370,7 +373,7 @@ impl Nodes {
 
     /// Returns how often nodes have changed something on their disks.
     pub fn writes(&self) -> u64 {
-        self.slots.iter().map(|slot| slot.own.disk.writes()).sum()
+        self.slots.iter().map(Slot::writes).sum()
     }
 
     /// Returns the length of each node's `Debug` text plus the size of its disk. A node that is down has only its disk.

@@ -99,6 +99,21 @@ impl Slot {
         self.deferred.is_some()
     }
 
+    /// Returns whether a crash of this node could lose any of its writes.
+    pub fn has_unsynced(&self) -> bool {
+        self.own.disk.has_unsynced()
+    }
+
+    /// Returns how often the node has changed something on its disk.
+    pub fn writes(&self) -> u64 {
+        self.own.disk.writes()
+    }
+
+    /// Returns whether the node has read its clock since an exploration last went back.
+    pub fn has_read_clock(&self) -> bool {
+        self.own.has_read_clock.get()
+    }
+
     /// Makes a paused node handle its timers and client requests first when it resumes, and then the
     /// messages that arrived during the pause.
     pub fn put_messages_last(&mut self) {

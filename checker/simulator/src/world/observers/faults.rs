@@ -106,8 +106,13 @@ impl Observers {
     }
 
     pub fn partition_ends(&mut self, from: &[NodeId], to: &[NodeId], now: Time) {
-        self.close_spans(now, &|what| {
-            matches!(what, TraceSpanKind::Cut { from: one, to: other, .. } if *one == indices(from) && *other == indices(to))
+        self.close_spans(now, &|what| match what {
+            TraceSpanKind::Cut {
+                from: one,
+                to: other,
+                ..
+            } => *one == indices(from) && *other == indices(to),
+            _ => false,
         });
     }
 

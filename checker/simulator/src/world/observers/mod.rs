@@ -39,7 +39,7 @@ use crate::{NodeId, Time};
 
 /// What a run records. Only the fingerprint and the history of faults are always kept.
 ///
-/// Invariant: observing does not change a run. Every method gets the nodes and the scheduler by shared
+/// Invariant: observing does not change a run. Methods get the nodes and the scheduler only by shared
 /// reference, so a run has the same events and the same fingerprint, whatever is recorded.
 pub(crate) struct Observers {
     fingerprint: u64,

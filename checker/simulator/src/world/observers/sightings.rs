@@ -120,7 +120,7 @@ impl Sightings {
         scheduler: &Scheduler,
     ) {
         let (now, events) = (scheduler.now(), scheduler.events());
-        let writes = slot.own.disk.writes();
+        let writes = slot.writes();
         let past = &mut self.nodes[node.index()];
         let written = writes - std::mem::replace(&mut past.writes, writes);
         let (from, input) = self.input.take().unwrap_or((node, callback as u64));
@@ -140,7 +140,7 @@ impl Sightings {
         });
         let syncs = slot.own.disk.syncs().len() as u32;
         let first = slot.syncs_at(now) + 1;
-        let is_dirty = slot.own.disk.has_unsynced();
+        let is_dirty = slot.has_unsynced();
         let is_exposed = is_dirty && slot.own.actions.iter().any(Action::is_output);
         let sends = slot
             .own

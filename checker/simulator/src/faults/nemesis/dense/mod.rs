@@ -310,11 +310,7 @@ impl DenseRun<'_, '_> {
         for node in self.majority.clone() {
             let chance = if was_cut_off.contains(&node) {
                 self.chances.restart_returning
-            } else if node == self.active
-                && !self.nemesis.target.world().nodes[node]
-                    .own
-                    .disk
-                    .has_unsynced()
+            } else if node == self.active && !self.nemesis.target.world().nodes[node].has_unsynced()
             {
                 self.chances.restart_pivot / 3.0
             } else {
