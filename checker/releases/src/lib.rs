@@ -49,7 +49,7 @@ pub fn assert_accepted(release: &str, mut changes: Vec<String>) {
     changes.retain(|change| !accepted.lines().any(|line| line == change));
     assert!(
         changes.is_empty(),
-        "These defaults or limits of {release} have changed. Restore them. If no user can depend on one, add its line \
+        "These defaults of {release} have changed. Restore them. If no user can depend on one, add its line \
          to {name}, with the reason.\n{}",
         changes.join("\n")
     );
