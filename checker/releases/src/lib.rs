@@ -62,10 +62,19 @@ pub fn root() -> PathBuf {
     package.ancestors().find(is_root).unwrap().to_owned()
 }
 
-/// A file that a release wrote when `add-release` ran it.
+/// Lists the fixtures that a release shares with another one, each as `RELEASE/NAME` of the stored file.
+pub const SHARED_FIXTURES: &str = "shared.txt";
+
+/// A file that a release wrote when `add-release` ran it. Identical files are stored only once.
 pub fn fixture(release: &str, name: &str) -> PathBuf {
     let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
-    fixtures.join(release).join(name)
+    let own = fixtures.join(release);
+    let shared = fs::read_to_string(own.join(SHARED_FIXTURES)).unwrap_or_default();
+    let mut shared = shared.lines().filter_map(|line| line.split_once('/'));
+    match shared.find(|(_, file)| *file == name) {
+        Some((other, _)) => fixtures.join(other).join(name),
+        None => own.join(name),
+    }
 }
 
 /// The course of a release, as today's code reads it. The folder holds its files.

@@ -362,7 +362,8 @@ fn an_owners_table_and_decisions_give_the_same_grades() {
         let class = decisions::Class::new(|| program("class"), release, folder.path()).unwrap();
         let grades = folder.path().join("grades");
         for name in decisions::FILES {
-            fs::copy(fixture(release, "decided").join(name), grades.join(name)).unwrap();
+            let file = fixture(release, &format!("decided/{name}"));
+            fs::copy(file, grades.join(name)).unwrap();
         }
         class.grade(&[]).unwrap();
         for name in ["grades.csv", "decisions.csv"] {

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use releases::source::library_options;
 use releases::{
-    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, commands, decisions, fixture, program_in, root,
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, commands, decisions, fixture, program_in, root,
     run, term, values, write,
 };
 use runner::cargo::tool;
@@ -64,6 +64,18 @@ pub fn write_all(clone: &Path, commit: &str) -> Result {
     Ok(())
 }
 
+/// The release that already stores this fixture with this text, if the two can share it.
+fn release_with(name: &str, text: &str) -> Option<&'static str> {
+    // Tests open `term` as a gradebook, so each release needs all of that folder.
+    if name.starts_with("term/") {
+        return None;
+    }
+    RELEASES.into_iter().find(|release| {
+        let stored = fixture(release, ".").join(name);
+        fs::read_to_string(stored).is_ok_and(|stored| stored == text)
+    })
+}
+
 /// The first file in or just below `folder` whose name has this start and end.
 fn find(folder: &Path, start: &str, end: &str) -> Result<PathBuf> {
     let mut entries = WalkDir::new(folder)
@@ -104,8 +116,17 @@ impl Release<'_> {
             }
         }
         let path = fixture(self.commit, name);
-        if !path.exists() {
-            write(&path, text)?;
+        if path.exists() {
+            return Ok(());
+        }
+
+        match release_with(name, text) {
+            Some(other) => {
+                let list = fixture(self.commit, SHARED_FIXTURES);
+                let lines = fs::read_to_string(&list).unwrap_or_default();
+                write(&list, &format!("{lines}{other}/{name}\n"))?;
+            }
+            None => write(&path, text)?,
         }
         Ok(())
     }
