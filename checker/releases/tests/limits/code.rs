@@ -10,6 +10,8 @@ use crate::value::Value;
 
 pub const FOLDERS: [&str; 2] = ["checker", "exercises"];
 
+const NOT_PRODUCT: [&str; 4] = ["benches", "examples", "target", "tests"];
+
 pub struct Definition {
     pub file: String,
     pub name: String,
@@ -24,11 +26,11 @@ impl fmt::Display for Definition {
     }
 }
 
-/// The definitions in all sources of a project, apart from its tests.
+/// The definitions in the sources of a project, apart from its tests and benchmarks.
 pub fn in_project(project: &Path) -> Vec<Definition> {
     let is_product = |entry: &DirEntry| {
         let name = entry.path().file_stem().unwrap_or_default();
-        name != "tests" && name != "target"
+        !NOT_PRODUCT.iter().any(|it| name == *it)
     };
 
     let mut definitions = Vec::new();

@@ -85,7 +85,10 @@ fn number(text: &str, constants: &Constants) -> Option<f64> {
 
     for (symbol, operation) in OPERATORS {
         if let Some((left, right)) = text.rsplit_once(symbol) {
-            return Some(operation(number(left, constants)?, number(right, constants)?));
+            return Some(operation(
+                number(left, constants)?,
+                number(right, constants)?,
+            ));
         }
     }
 

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 
 use releases::source::library_options;
 use releases::{
-    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, commands, decisions, fixture, program_in, root,
-    run, term, values, write,
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, commands, decisions, fixture,
+    program_in, root, run, term, values, write,
 };
 use runner::cargo::tool;
 use tempfile::TempDir;

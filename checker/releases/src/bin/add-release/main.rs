@@ -105,7 +105,7 @@ fn add(source: &str, version: Option<&str>) -> Result {
     for (name, text) in lists {
         releases::write(&root.join(name), &text)?;
     }
-    println!("Give each new limit or default of {commit} a row in checker/releases/limits.txt.");
+    println!("Add its new limits and defaults to checker/releases/limits.txt.");
     println!("Pinned {commit}. Run `cargo test -p releases`, then commit the changes.");
     println!("To publish it, push a tag: see \"Adding a release\" in docs/compatibility.md.");
     Ok(())
