@@ -6,8 +6,9 @@ use formats::event::EventKind;
 use formats::selection::Blame;
 use formats::trace::{Fate, Trace, TraceSpanKind};
 
+use super::message_words::variant;
 use super::row::keys;
-use super::steps::{Input, Step, timers, variant};
+use super::steps::{Input, Step, timers};
 
 /// A pattern in a failing run. It need not be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]

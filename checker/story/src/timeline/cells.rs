@@ -10,8 +10,9 @@ use formats::trace::{Fate, TraceMessage, TraceSpanKind};
 
 use super::change_words::change;
 use super::changes::{Change, LONGEST, changes, elide, fields, unchanged_inside};
+use super::message_words::words;
 use super::row::{self, named};
-use super::steps::{Input, Step, words};
+use super::steps::{Input, Step};
 use super::writes::Writes;
 use super::{Row, Timeline};
 

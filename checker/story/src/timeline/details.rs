@@ -10,8 +10,9 @@ use super::Timeline;
 use super::cells::Notation;
 use super::change_words::change;
 use super::changes::{fields, plain};
+use super::message_words::{variant, whole_words, words};
 use super::row::named;
-use super::steps::{Input, Step, variant, whole_words, words};
+use super::steps::{Input, Step};
 
 /// A step in full.
 #[derive(Clone, Debug)]

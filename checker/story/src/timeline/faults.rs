@@ -6,7 +6,8 @@ use formats::trace::{Fate, TraceMessage, TraceSpan, TraceSpanKind};
 
 use super::Timeline;
 use super::cells::milliseconds;
-use super::steps::{Input, has_ended, variant};
+use super::message_words::variant;
+use super::steps::{Input, has_ended};
 use crate::escape::visible;
 
 /// If more messages than this have the same fate, they are only counted.

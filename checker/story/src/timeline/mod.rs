@@ -24,6 +24,7 @@ mod failure;
 mod faults;
 mod layout;
 mod loops;
+mod message_words;
 mod order;
 mod panic_site;
 mod repeats;

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formats::trace::Trace;
 
-use super::steps::{Input, Step, variant};
+use super::message_words::variant;
+use super::steps::{Input, Step};
 use super::{Row, Timeline};
 
 /// A step that has a row, and the later ones that it stands for.

@@ -7,7 +7,8 @@ use formats::trace::{Fate, Trace, TraceMessage};
 use serde::Serialize;
 
 use super::changes::elide;
-use super::steps::{Input, Step, words};
+use super::message_words::words;
+use super::steps::{Input, Step};
 use super::writes::Writes;
 use crate::escape::visible;
 

@@ -6,7 +6,8 @@ use std::iter::successors;
 use formats::trace::Trace;
 
 use super::Timeline;
-use super::steps::{Input, Step, whole_words};
+use super::message_words::whole_words;
+use super::steps::{Input, Step};
 
 /// A round of a loop has at most this many callbacks.
 const ROUND: usize = 4;

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::trace::Trace;
 
 use super::super::Timeline;
-use super::super::steps::{Input, whole_words};
+use super::super::message_words::whole_words;
+use super::super::steps::Input;
 use super::super::why::{keys_in, values};
 use super::grouping::Grouping;
 use super::key_state::changes_keys;

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::trace::Trace;
 
 use super::super::cells::Style;
-use super::super::steps::variant;
+use super::super::message_words::variant;
 use super::super::why::{keys_in, values};
 use super::parts::Part;
 use super::records::{Record, Syntax, groups, is_in_name};

@@ -8,7 +8,8 @@ use formats::trace::{Fate, Trace};
 use unicode_width::UnicodeWidthStr;
 
 use super::super::Line;
-use super::super::steps::{Input, Step, variant};
+use super::super::message_words::variant;
+use super::super::steps::{Input, Step};
 use super::super::tests::{ALL, recorded, text};
 use super::random_runs::random_run;
 use super::*;
