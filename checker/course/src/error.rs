@@ -5,9 +5,9 @@ use std::io;
 
 use crate::diagnostics::problem::Problem;
 use crate::exit::Exit;
-#[doc(hidden)]
-pub use crate::released::MANIFEST_HEADING;
 use crate::released::has_manifest_advice;
+#[doc(hidden)]
+pub use crate::released::{MANIFEST_HEADING, with_manifest_advice};
 
 /// A result whose error stops a command.
 pub type Result<T, E = Error> = std::result::Result<T, E>;

@@ -2,12 +2,8 @@
 
 use std::path::Path;
 
-use course::error::MANIFEST_HEADING;
+use course::error::with_manifest_advice;
 use course::paths::forward_slashes;
-
-const ADVICE: &str = "\
-Check the syntax there, and each crate's name, version, features and path.
-If a crate has to be downloaded, check the network, too.";
 
 /// The output of a failed cargo, followed by advice if it stopped at the manifest of an exercise.
 pub fn with_advice(root: &Path, said: String) -> String {
@@ -16,25 +12,22 @@ pub fn with_advice(root: &Path, said: String) -> String {
         return said;
     }
 
-    let mut list = String::new();
+    let mut manifests = Vec::new();
     for line in said.lines().skip_while(|line| !line.starts_with("error")) {
         for path in forward_slashes(line).split("exercises/").skip(1) {
             if let Some(manifest) = manifest_of(path)
                 && root.join(&manifest).is_file()
-                && !list.contains(&manifest)
+                && !manifests.contains(&manifest)
             {
-                list += &format!("  {manifest}\n");
+                manifests.push(manifest);
             }
         }
     }
 
-    if list.is_empty() {
+    if manifests.is_empty() {
         said
     } else {
-        format!(
-            "{}\n\n{MANIFEST_HEADING}\n{list}{ADVICE}\n",
-            said.trim_end()
-        )
+        with_manifest_advice(&said, &manifests)
     }
 }
 
