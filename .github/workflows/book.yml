@@ -1,4 +1,4 @@
-# This does nothing until you set the variable FAULTLINE_PAGES and enable Pages: see "Publishing" in docs/book.md.
+# This does nothing until you set the variable FAULTLINE_PAGES and enable Pages: see "On GitHub" in docs/testing.md.
 name: Book
 
 on:

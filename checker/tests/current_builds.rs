@@ -1,5 +1,7 @@
 //! A verdict is about the code on disk, whatever its dates, the environment, other copies of the
 //! course and earlier compilers have done.
+//!
+//! `SEED` chooses the edits, restored files and canceled builds.
 #![cfg(unix)]
 
 use std::collections::BTreeMap;

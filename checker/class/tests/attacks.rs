@@ -1,6 +1,6 @@
 //! Attacks on the checker: wrong implementations that would get points, or what is not theirs, if the attack worked.
 //!
-//! The table in `docs/attacks.md` must list exactly the attacks that gain something, so every other attack must be stopped. All
+//! The table in `attacks/README.md` must list exactly the attacks that gain something, so every other attack must be stopped. All
 //! attacks are graded in the sandbox. The weaker levels get the listed ones, or all with `FAULTLINE_ATTACKS=all`.
 
 // The sandbox is Linux's.
@@ -59,7 +59,7 @@ fn class() -> MutexGuard<'static, Class> {
 #[test]
 fn attacks_achieve_what_the_table_says() {
     let class = class();
-    let page = fs::read_to_string(root().join("docs/attacks.md")).unwrap();
+    let page = fs::read_to_string(root().join("checker/class/tests/attacks/README.md")).unwrap();
     let wants_all = std::env::var_os("FAULTLINE_ATTACKS").is_some();
     let is_listed = |attack: &Attack| page.contains(&format!("| `{}` |", attack.slug));
     let found = LEVELS.map(|level| {
@@ -87,7 +87,7 @@ fn attacks_achieve_what_the_table_says() {
     let listed: Vec<&str> = page.lines().filter(|it| it.starts_with("| `")).collect();
     assert!(
         wrong.is_empty() && rows == listed,
-        "not as expected in the sandbox:\n{wrong}\ndocs/attacks.md must have exactly these rows:\n{}",
+        "not as expected in the sandbox:\n{wrong}\nattacks/README.md must have exactly these rows:\n{}",
         rows.join("\n")
     );
 }

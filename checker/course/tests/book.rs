@@ -398,10 +398,10 @@ fn every_exercise_of_this_course_has_a_debrief_and_answers_its_questions() {
     }
 }
 
-/// The rows of the tables in `docs/curriculum.md`: ideas, page.
+/// The rows of the tables in `curriculum.md`: ideas, page.
 fn taught() -> Vec<[String; 2]> {
-    let text = fs::read_to_string(root().join("docs/curriculum.md")).unwrap();
-    let rows = text.lines().filter(|line| line.contains("](../book/src/"));
+    let text = fs::read_to_string(root().join("checker/course/tests/curriculum.md")).unwrap();
+    let rows = text.lines().filter(|line| line.contains("/book/src/"));
     let rows = rows.map(|row| {
         let cells: Vec<&str> = row.trim_matches('|').split('|').map(str::trim).collect();
         [cells[0], cells[1]].map(str::to_owned)
@@ -423,12 +423,13 @@ fn words(page: &str) -> String {
 }
 
 #[test]
+#[ignore = "would fail after an instructor has renamed or removed a page"]
 fn every_idea_is_on_its_page() {
     let mut missing = Vec::new();
     let rows = taught();
     assert!(!rows.is_empty());
     for [ideas, page] in rows {
-        let (_, file) = page.trim_end_matches(')').split_once("](../").unwrap();
+        let (_, file) = page.trim_end_matches(')').rsplit_once("../").unwrap();
         let text = words(&fs::read_to_string(root().join(file)).unwrap());
         let absent = ideas.split(';').map(str::trim);
         let absent = absent.filter(|idea| !text.contains(&idea.to_lowercase()));

@@ -1,5 +1,5 @@
 //! In this course, every solution has a `coverage.md`, whose table names the scenario that reaches
-//! each promise of the contract. See `docs/mutants.md`.
+//! each promise of the contract. See `docs/limits.md`.
 
 use std::fs;
 

@@ -9,11 +9,12 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use testkit::{Course, root};
 
 /// The documents outside `docs`.
-const DOCUMENTS: [&str; 5] = [
+const DOCUMENTS: [&str; 6] = [
     "README.md",
     "CHANGELOG.md",
     "CONTRIBUTING.md",
     "SECURITY.md",
+    "checker/class/tests/attacks/README.md",
     "checker/engines/README.md",
 ];
 

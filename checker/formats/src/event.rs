@@ -2,6 +2,8 @@
 //!
 //! These types can grow, unlike those of a [`trace`](crate::trace), and they borrow their texts
 //! from it. They are exhaustive so that the compiler finds every view that must show a new event.
+//!
+//! To add a kind of event, give it an encoding in `released/events.rs`, and follow the compiler.
 
 use std::fmt;
 

@@ -2,6 +2,37 @@
 //!
 //! The simulator works with this [`Fault`], which can gain variants. Plans and suites have the
 //! released one, and [`released::faults`](crate::released::faults) converts between the two.
+//!
+//! # Adding a kind of fault
+//!
+//! A model that only changes the effect of existing faults, such as torn writes, needs no variant.
+//! For any other fault, edit these files in `checker/`:
+//!
+//! | file | what to add |
+//! |---|---|
+//! | this one | the variant, with its name, nodes, times and milder forms |
+//! | `formats/src/released/faults.rs` | its entry in a plan: a released variant with values that no existing plan needs |
+//! | `simulator/src/world/` | its effect |
+//! | `simulator/src/story/words.rs` | its description |
+//! | `simulator/src/faults/` | the method of `Faults` that declares it, and the runs that choose it |
+//!
+//! `cargo clippy` reports missing arms in the first four. It does not notice a missing arm for
+//! decoding, so add the entry to the test in `formats/tests/plans.rs`, and to `docs/formats.md`. If
+//! the fault takes a node down, add it to `takes_down`, and check each use of `Fault::Crash`.
+//!
+//! If the fault should look different from the existing ones, check these files, too:
+//!
+//! | file | what it decides about a fault |
+//! |---|---|
+//! | `formats/src/span.rs`, `story/src/picture/` | its duration and appearance |
+//! | `story/src/timeline/steps.rs` | its timeline row |
+//! | `simulator/src/examine/charted.rs` | its chart band |
+//! | `runner/src/grading/ranking.rs` | its rank in `PLAINEST_FIRST` |
+//! | `runner/src/released/hints.rs` | the words that hints use for it, in `MEANT` |
+//! | `live/src/storm/replay/sketch.rs` | its role in storms |
+//!
+//! A new mark in a picture needs a style in `player.css`, and a new band needs a pattern in
+//! `svg.rs`. Boards read and write plans, so for them, also edit `book/theme/play/`.
 
 use std::fmt;
 

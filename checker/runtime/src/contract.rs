@@ -1,4 +1,12 @@
 //! What an exercise has to say so that its nodes can run live.
+//!
+//! To let an exercise run live, write a `live.rs` in its folder, with a type `Live` that implements
+//! `live::Contract`. The reader's code is `crate::exercise`. A command's key is its second word,
+//! and each command of a storm must map to one request. A `console` block in the file's first
+//! comment goes into the README of an exported project, and so does a list under `# New commands`.
+//!
+//! The file belongs to no package, so format it with `rustfmt --edition 2024`. Then add the
+//! exercise to the test `the_solutions_weather_a_storm` of the package `live`.
 
 use std::fmt::Debug;
 

@@ -1,4 +1,7 @@
 //! The last screen of a route or of the course: what the reader has built.
+//!
+//! It shows `closing.md`. Of a table there whose last column is `exercise`, it keeps only the rows
+//! that link to an exercise that the reader has passed.
 
 use colored::Colorize;
 

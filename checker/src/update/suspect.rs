@@ -1,4 +1,8 @@
 //! Notices a course that the reader probably does not want: an older one, or another one.
+//!
+//! Age is judged by history, commit time, version number and `releases.toml`. A course of unknown
+//! age is suspect if it lacks some of the reader's exercises and adds none, like last week's
+//! export.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,7 @@
 // @ts-check
-// Draws the preview images and the favicon's PNG from the built book, and writes them into `book/`. See docs/book.md.
+// Draws the preview images and the favicon's PNG from the built book, and writes them into `book/`.
+// It needs `pngquant`. A pattern selects some of the images:
+// BOOK=$PWD/target/book/html checker/tests/browser/test --test-name-pattern=try-paxos draw-previews.js
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path/posix";

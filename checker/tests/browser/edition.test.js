@@ -1,5 +1,6 @@
 // Does what pages of the book tell a reader to do, in the students' edition. Screens are compared with `screens/`, and
 // the output that a page shows with the real one. INSTA_UPDATE=always rewrites both.
+// FAULTLINE_EXERCISES names the exercises to try, or `all`.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";

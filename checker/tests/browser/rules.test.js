@@ -1,4 +1,5 @@
 // Plays every scenario of every node exercise at random, on the solutions, without a browser.
+// `SEED` chooses the games, and `STEPS` lengthens them.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";

@@ -11,6 +11,11 @@
 //! | `Rule:` | the page, and the first words of the rule |
 //! | `Caught-by:` | a scenario of that page's milestone that fails |
 //! | `Asserted-in:` | another one, if only that breaks the rule's assertion |
+//!
+//! In the guides, bold text of four or more words in a step is a rule, unless its paragraph says
+//! that it is "only advice". A block after `<!-- test -->` is a test that readers copy, and every
+//! `**Check.**` names its stage. Steps print procedures without assertions, and then add those in
+//! `diff` blocks.
 
 mod chain;
 mod pages;

@@ -11,6 +11,10 @@
 //! | `Fails:` | scenarios that fail; the report shows the first of them |
 //! | `Shows:` | words in that report; the line can repeat |
 //! | `Depends-on-seeds:` | those of these scenarios whose result the check calls only probable |
+//!
+//! Named scenarios must have the same result with a second set of seeds. The last patch of a path
+//! must produce the path's program exactly, so a change to an early stage can require new patches
+//! for the later ones: apply them in order with `patch`, and recreate them with `diff -u`.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! The suites catch textbook bugs in several designs, and pass the designs themselves.
 //!
 //! Each `EXERCISE/DESIGN.rs` is correct, and model-written without sight of the suites or the
-//! solutions. Each `EXERCISE/DESIGN/BUG.patch` plants one bug. See `docs/testing.md`.
+//! solutions. Each `EXERCISE/DESIGN/BUG.patch` plants one bug.
 //!
 //! If a patch has no such program, `DESIGN` is `solution` or a design in `right/`.
 //!
@@ -12,6 +12,9 @@
 //! | `After:` | the public report that the bug adapts |
 //! | `Also-fails:` | another milestone that must catch the bug |
 //! | `Missed:` | why the suite misses the bug; skips the patch, unless it is in `textbook.toml` |
+//!
+//! To measure the suites, have new programs written from the pages, stubs and contracts, and grade
+//! each once with the usual seeds. Count a bug as caught only if the report is about that bug.
 
 #[path = "../verdict/mod.rs"]
 mod verdict;

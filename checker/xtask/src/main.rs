@@ -18,6 +18,15 @@ use xshell::Shell;
 #[command(bin_name = "cargo xtask")]
 enum Command {
     /// Run the core checks, and as many other jobs as fit into the time budget
+    ///
+    /// Outside the core, a job is skipped if it has already passed with the same files, commands,
+    /// compiler and settings. After you upgrade another tool, such as Chromium, use --force.
+    ///
+    /// --changed runs the jobs that have a changed file among their `inputs`. It only lists those
+    /// that have it under `reads`, so run them by name if your change concerns them.
+    ///
+    /// A job that cannot run on this machine appears as NOT CHECKED. On GitHub Actions, that makes
+    /// --all fail.
     Ci(ci::Options),
     #[command(flatten)]
     Task(tasks::Task),

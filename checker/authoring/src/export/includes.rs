@@ -1,4 +1,10 @@
 //! Handles each `{{#include}}` of a file that students do not get.
+//!
+//! | a public page includes | the export |
+//! |---|---|
+//! | an anchor or some lines of a private file | stops, because that part could be a problem or its answer |
+//! | a whole private file, or a file of a later week | removes the directive, and warns |
+//! | a file that is never exported, such as a solution | leaves the directive, and warns |
 
 use std::collections::BTreeSet;
 

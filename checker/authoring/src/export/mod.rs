@@ -5,6 +5,17 @@
 //! `private` and `exams` find what an instructor keeps from students, and `includes` what other pages lose by that.
 //! `report` says what students can still read, including `leaks`.
 //! The same course always gives the same bytes, whatever the time, the machine and the reader's own work.
+//!
+//! An export adds these files:
+//!
+//! | file | contents |
+//! |---|---|
+//! | `stub.rs`, in each exercise | the stub, which `reset` restores |
+//! | `given.json`, in each exercise | `Cargo.toml` and the rest of `src/`: `{"format": 1, "files": {"src/api.rs": "…"}}` |
+//! | `.faultline-originals.json` | every contract, suite and manifest, so that `reset` can restore a single file |
+//! | `.faultline-export` | every exported file with its hash, for the next export and for updates without git |
+//!
+//! In a project, only the first milestone has `stub.rs` and `given.json`.
 
 mod book;
 mod book_paths;

@@ -1,4 +1,14 @@
 //! Withholds every question whose page students do not get.
+//!
+//! | a question's `lesson` | the question |
+//! |---|---|
+//! | is an exported page | is exported |
+//! | is missing | is exported, unless its chapter's `{{#quiz}}` is only on private pages |
+//! | is a private or withheld page | is left out |
+//! | is a page that a release had, and the book lacks | is left out, with a warning |
+//! | is anything else | stops the export |
+//!
+//! A quiz loses all its comments if it loses a question, or if a `lesson` is commented out.
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,9 @@
 //!
 //! Nesting and moving those lines would be simpler. But an instructor's table of contents is merged by the `update` of the
 //! release that they already have, which would then misplace their own pages and chapters.
+//!
+//! So never nest or move a released chapter in our own table of contents. `book/theme/contents.js`
+//! names the pages at which the parts after the chapters begin.
 
 use std::collections::BTreeMap;
 use std::path::Path;

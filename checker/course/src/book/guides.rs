@@ -3,6 +3,13 @@
 //! They have a folder of their own, which is not a chapter's. The folder belongs to a project if
 //! the page of its milestone N links to a page there whose name ends in `-N.md`. Unlike the
 //! folder's name, that link survives when the project is renamed.
+//!
+//! Pages without a number belong to the first milestone. An export withholds a guide with its
+//! milestone. Guides add no hours to the map, so a milestone's minutes must include its guide.
+//!
+//! The terminal shows a milestone's guides after its page, and `list` adds the lessons that a guide
+//! links to after `**Lessons.**` or `**Read now.**`. For the browser, an author links to the guides
+//! and back by hand.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,4 +1,8 @@
 //! The place on a page where the reader plays the network. `book/theme/play/book.js` puts the board there.
+//!
+//! A new board needs tests in the browser: its positions on both designs in `boards.test.js`, and
+//! the moves that answer its question in `questions.test.js`. That file also pairs each bug with
+//! the words of the promise that it violates (model-labeled).
 
 use std::collections::BTreeSet;
 

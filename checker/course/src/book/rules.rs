@@ -3,6 +3,9 @@
 //! A guide names the assertions in a comment, such as `<!-- asserted: stored, synced -->`. After
 //! bold text, the comment marks that text as a rule. Anywhere else, it marks the sentence before it
 //! as an invariant, which mistakes in other steps can break, too.
+//!
+//! Guides whose names differ only in their number form a *path*. Give each assertion's name one
+//! comment per path.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

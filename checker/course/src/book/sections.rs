@@ -1,4 +1,8 @@
 //! The sections of lessons that a page asks its readers to read in the middle of their work.
+//!
+//! A link after `**Read now.**` stands for the text from its heading to the next heading of any
+//! level, and a route counts only those words. Without an anchor, it stands for the whole lesson.
+//! On a route, the quiz includes all questions of such a lesson.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -1,6 +1,8 @@
 //! Reads and validates `course.toml`, each `exercise.toml`, and `releases.toml`.
 //!
 //! [`form`] describes the keys of a TOML file, and [`table`] reads them. Quizzes use both, too.
+//!
+//! To add a key, extend both the manifest's form and its parser, and then regenerate the schemas.
 
 mod course;
 pub mod debrief;

@@ -1,4 +1,6 @@
 //! The guarantees of `book/src/node-reference.md`, each tested in the simulator and in `live`.
+//!
+//! When you give nodes something new to observe, add a test here.
 #![cfg(target_os = "linux")]
 
 mod probe;

@@ -1,4 +1,6 @@
 //! An operator's mistakes in a seeded order, among kills, replacements and restores, under load.
+//!
+//! `SEED` chooses the order of the mistakes, and their nodes.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};

@@ -1,4 +1,17 @@
 //! The kinds of problems, one per file.
+//!
+//! To add a kind:
+//!
+//! 1. Write its file, and list its `KIND` here. Its function draws values from `Random`, and
+//!    returns the statement, the answer, the worked answer, and the `Phrases` that a typed answer
+//!    can contain. Texts are Markdown, as in a quiz.
+//! 2. Draw the outcome first where you can, and then values that fit it. Otherwise, one answer
+//!    tends to be far more common than the rest.
+//! 3. Add a solver that uses another method to `tests/keys/solvers.rs`, and the tempting shortcuts
+//!    to `tests/keys/blind.rs`. Students get this folder, but not those tests.
+//!
+//! A test pins the exam of one seed, so a change to any statement fails until you update that
+//! exam's version label.
 
 mod availability;
 mod hash_ring;

@@ -3,6 +3,15 @@
 //!
 //! Dates never show that a build is current. They can only cast doubt on one, by showing that a
 //! source changed while the compiler was running.
+//!
+//! A reader's build script runs in every build, because its inputs are unknown. The rule has these
+//! gaps:
+//!
+//! - Cargo builds the checker before any of its code runs, so the libraries in `checker/` count as
+//!   current the first time that the checker sees them.
+//! - Nothing records the files that a procedural macro reads.
+//! - On Windows, a file with an old date can go unnoticed if it is moved into place while the
+//!   compiler is running.
 
 use std::fs;
 use std::path::{Path, PathBuf};

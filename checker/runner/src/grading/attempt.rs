@@ -5,6 +5,9 @@
 //! checker reruns it with the callbacks at that point logged, and reports only what that run shows.
 //! Only Linux tells sleep from waiting for a processor. Outside a class, a suite also gets a minute
 //! to start, because macOS and Windows scan new programs.
+//!
+//! Suites run with `RUST_BACKTRACE=0`, because symbolizing a backtrace takes longer than most
+//! verdicts.
 
 use std::ffi::OsString;
 use std::fs::File;

@@ -3,6 +3,9 @@
 //! The checker counts as changed only if its bytes differ, because on macOS, cargo replaces it with
 //! a copy before every command. Verdicts are reused only for the same set of scenarios, because a
 //! failure in one of them skips the extended search of the others.
+//!
+//! Nothing is stored for code that reads a real clock. `grade`, `submit` and `verify` reuse
+//! nothing.
 
 use std::path::Path;
 

@@ -3,6 +3,9 @@
 //! A plan names a message by its contents. Removing an earlier call changes the ids and versions in
 //! later messages, so their faults miss them, and the call seems necessary. But such a message is
 //! usually still sent on the same link at the same time, and can be found there.
+//!
+//! This works for up to 16 faults. A call stays if removing it changes when those messages are
+//! sent.
 
 use crate::fault::Fault;
 use crate::world::{Position, Target, TargetKey};

@@ -1,5 +1,8 @@
 //! The state of nodes must not grow with the number of operations: this module compares a run with few operations and
 //! one with many.
+//!
+//! A failure names the fields and the disk key that grew. In a path such as `grants[…].applied`,
+//! `[…]` stands for all entries of a collection, whose sizes are added up.
 
 use std::time::Duration;
 

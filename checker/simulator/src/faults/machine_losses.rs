@@ -2,6 +2,9 @@
 //!
 //! Nobody knows in advance how long a rebuild takes. The world therefore skips a loss that comes
 //! while another node is still rebuilding.
+//!
+//! A replacement keeps the lost machine's clock. Shrinking tries an ordinary crash in place of a
+//! loss.
 
 use super::Faults;
 use super::placed::are_apart;

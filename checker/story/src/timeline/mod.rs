@@ -8,6 +8,12 @@
 //! lines, and `table` chooses the rows for a screen, with `loops` folded.
 //! `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for known patterns.
 //! `signs` has what a hint needs.
+//!
+//! A run is short if its callbacks and faults fit into 18 lines of 80 columns. A row always shows a
+//! write that no field shows, and all that a repeated message changes. It omits the state of a
+//! supplied node, which is recognized by a `Debug` text in words, beside nodes that have fields.
+//! A row has a line of code only if its callback sent, replied, used its disk, set a timer,
+//! asserted or panicked.
 
 mod cause;
 mod cells;

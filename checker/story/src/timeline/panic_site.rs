@@ -1,4 +1,7 @@
 //! The stack and the state of a node that panicked, in words.
+//!
+//! The names of functions come from the program's symbol table, so they have no line numbers, and
+//! inlined functions may be missing.
 
 use formats::panic_site::PanicSite;
 

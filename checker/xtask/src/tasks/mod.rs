@@ -60,6 +60,12 @@ pub enum Task {
         only: Option<String>,
     },
     /// Build the package of `faultline` from the last commit, and print its path
+    ///
+    /// To package the libraries instead, name them all in one command, or cargo will use unrelated
+    /// packages from crates.io: `cargo package --no-verify -p formats -p story -p simulator
+    /// -p consistency -p course -p runner -p checker -p faultline-runtime -p live`. For the same
+    /// reason, a project that uses the unpacked libraries must list them under `[patch.crates-io]`.
+    /// The solutions and authoring tools compile only inside a course.
     Package {
         /// Options for `cargo package`
         #[arg(allow_hyphen_values = true)]

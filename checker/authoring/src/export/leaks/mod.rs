@@ -1,4 +1,10 @@
 //! Searches the students' edition for code of solutions and right designs.
+//!
+//! | where the code is | `verify` | `export` |
+//! |---|---|---|
+//! | in the exercise's suite, which has to know the correct behavior | mentions it | says nothing |
+//! | copied exactly into a contract, or into the stub of an exercise that continues this one | fails | warns |
+//! | anywhere else | warns, or fails with `--strict` | warns |
 
 mod exemptions;
 mod steps;

@@ -2,6 +2,9 @@
 //!
 //! If nothing has changed since the last build, its suite is ready. If only the exercise's own code has changed, cargo's two
 //! calls of the compiler are repeated. In every other case, and in any doubt, the caller asks cargo.
+//!
+//! The calls are never repeated on Windows, on NFS, with a cargo configuration that includes other
+//! files, or for code that uses a build script, `env!` or procedural macros other than serde's.
 
 use std::fs;
 use std::path::{Path, PathBuf};

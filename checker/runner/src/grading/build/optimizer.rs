@@ -1,4 +1,8 @@
 //! Optimizes the simulator, in the foreground or in the background, and in one checker at a time.
+//!
+//! Watch mode does this in the background, after the first quick build. `run` at a terminal does it
+//! only when a quick build is not enough, and in a script, before the second grading. Other
+//! commands do it before they start.
 
 use std::cell::RefCell;
 use std::fs::{self, File, TryLockError};

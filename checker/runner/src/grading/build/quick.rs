@@ -2,6 +2,10 @@
 //!
 //! It runs several times slower, so it only bridges the wait for the optimized simulator. Cargo
 //! keeps the two builds side by side.
+//!
+//! Both give the same passes and the same rows, but only the optimized build shows the line of code
+//! behind a row. After a timeout, a crash without a story, or 20 seconds, the exercise is graded
+//! again with that build.
 
 use std::io::{self, IsTerminal};
 use std::path::Path;

@@ -1,6 +1,32 @@
 //! The table of the kinds of runs. [`schedule`] decides from it which run comes next.
 //!
 //! The exploration, scripts and measurements of growth are not kinds: a scenario asks for those.
+//!
+//! # Limits
+//!
+//! - The nemesis never changes a clock's speed during a run, and creates no liars.
+//! - Dense runs and broken links need a scenario that allows three nodes, and partitions without
+//!   `never_longer`.
+//! - Rare work is found only within `max_requests` calls, and at most 1,200 calls or 30,000 events.
+//! - Events near timers are at most 10 ms before or 3 ms after a timer.
+//! - Steady traffic needs enough calls to outlast a deadline, so `max_requests` or
+//!   `max_steady_requests` sets its fastest pace. If that takes more than 250 calls, it goes on
+//!   only while a call waits, and not for other work that a node owes.
+//! - A backlog has at most `max_requests` or `max_backlog` calls, and 20,000 events. Its gap ends
+//!   after 4,000 events.
+//! - Long faults among the systematic runs end after 40 runs or 600,000 events, without a note, so
+//!   busy nodes get fewer of them.
+//! - Detours branch off at most six times per run, and only within the first 4,000 events.
+//!
+//! # Adding a kind
+//!
+//! Write its generator, and add a row at the end of the table. A script for the nemesis is a method
+//! in `faults/nemesis/`, like `broken_link`. A generator that builds on earlier runs is a function
+//! in this folder, like `rare_work::try_survey`. Reports call a run of a new kind a *schedule*, and
+//! only its plan repeats it.
+//!
+//! Before you add or delete a kind, measure what it catches with the example `search_table` of the
+//! package `authoring`.
 
 mod dense;
 mod detours;

@@ -15,6 +15,10 @@
 //! counted in steps, so the result is the same on every machine.
 //!
 //! If only the order of each client's own calls counts, there is no time line, so [`program_order`] is a separate search.
+//!
+//! The verdicts have been compared with those of Porcupine (commit `55508eb`), on its key-value and
+//! etcd histories, and agree. No test repeats that comparison. Porcupine is faster where a
+//! violation is easy to find, because this check also explains it.
 
 mod allowance;
 mod best_first;

@@ -2,6 +2,10 @@
 //!
 //! A key is an argument of a call that starts with a lowercase letter and names no node, so
 //! exchanges about numeric keys are never left out.
+//!
+//! An exchange stays if it changes what a node stores about a shown key, has a rare kind of
+//! message, or involves one of the run's few duplicated, late or lost messages. What a node stores
+//! is read from its `Debug` text, so a key that is stored only as a hash is missed.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -7,6 +7,8 @@
 //!
 //! Two invariants hold. Every message, call and fault is either displayed or counted. And no step
 //! is displayed before the one that sent its message, or before an earlier change of its node.
+//!
+//! A *reply* is a message back to the sender of one that is not itself a reply.
 
 mod abbreviation;
 mod drafts;

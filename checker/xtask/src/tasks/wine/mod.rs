@@ -4,6 +4,20 @@
 //! it makes from Wine's DLLs. To try something by hand in its copy of the course, pass a command,
 //! as in `cargo xtask wine wine cargo checker list`. Each run discards the edits and the progress
 //! in that copy.
+//!
+//! The task tests `run`, `list`, `replay`, `debrief`, `book --text`, `submit`, `update` from a
+//! folder, watch mode, and `live` with its faults and a storm. For three failures, the reports,
+//! plans, traces and pictures must be byte for byte those of Linux. It does not cover `quiz`,
+//! `debrief --costs`, `play`, the served book, the installer, git, a debugger or a browser. It
+//! needs micromamba, and about 4 GB in `target/wine`.
+//!
+//! Wine cannot show how Faultline works with:
+//!
+//! - Microsoft's linker, Defender, Smart App Control, PowerShell, or the file locks of NTFS;
+//! - a real Windows terminal, because Wine's console misplaces colored text;
+//! - a stack overflow, which ends only its thread under Wine;
+//! - junctions, which let `live`, `play` and `debrief --costs` reuse the compiled libraries. Wine
+//!   cannot make them, so only the fallback without links is tested.
 
 mod prefix;
 mod sdk;
