@@ -1,5 +1,9 @@
 //! The simulator's instructions per message. Unlike a time, this count shows a small change even on
 //! a busy machine.
+//!
+//! It runs the replicated writes of the comparison with other simulators under callgrind, in the
+//! reader's profile, and divides the instructions of the whole process by the messages sent. For
+//! the count of each function, run `callgrind_annotate target/callgrind.out` afterward.
 
 use std::fs;
 use std::io::ErrorKind;
