@@ -66,7 +66,7 @@ impl Export {
             )
             .replace("Cargo.toml", "[profile.dev]\n", PROFILES)
             .write("checker/tests/all.rs", "// A test.\n")
-            .write("checker/benches/all.rs", "// A benchmark.\n")
+            .write("checker/dev/benches/all.rs", "// A benchmark.\n")
             .write("Cargo.lock", fs::read(root().join("Cargo.lock")).unwrap());
         Export {
             course,

@@ -240,7 +240,7 @@ fn a_search_that_is_cut_short_is_reported_to_instructor_and_student() {
 fn the_results_of_a_release_stay_as_they_are() {
     let office = Office::new();
     let released =
-        fs::read_to_string(root().join("checker/releases/tests/fixtures/ede3515/grades.jsonl"))
+        fs::read_to_string(root().join("checker/dev/releases/tests/fixtures/ede3515/grades.jsonl"))
             .unwrap();
     office.write("grades/grades.jsonl", &released);
     office.write("cy.rs", solved(WEEKS[0]));

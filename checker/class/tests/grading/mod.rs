@@ -24,7 +24,7 @@ pub struct Office(TempDir);
 impl Office {
     pub fn new() -> Office {
         let office = Office(tempfile::tempdir().unwrap());
-        let secret = root().join("checker/releases/tests/fixtures/secret");
+        let secret = root().join("checker/dev/releases/tests/fixtures/secret");
         office.write("secret", fs::read(secret).unwrap());
         office
     }

@@ -351,7 +351,7 @@ fn a_group_can_be_formed_and_dissolved_after_grading() {
 
 #[test]
 fn the_gradebooks_of_all_releases_survive_a_decision() {
-    let fixtures = grading::root().join("checker/releases/tests/fixtures");
+    let fixtures = grading::root().join("checker/dev/releases/tests/fixtures");
     let releases = fs::read_dir(fixtures)
         .unwrap()
         .map(|entry| entry.unwrap().path());

@@ -1,0 +1,291 @@
+//! Uses a release as readers and instructors do, and keeps the files that it writes.
+
+use std::ffi::OsString;
+use std::fs::{self, File};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use releases::source::library_options;
+use releases::{
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, commands, decisions, fixture,
+    program_in, root, run, term, values, write,
+};
+use runner::cargo::tool;
+use tempfile::TempDir;
+use walkdir::WalkDir;
+
+use crate::{Result, git, update};
+
+const CODE: &str = "exercises/why-distribute/request-reply/src/lib.rs";
+
+struct Release<'a> {
+    clone: &'a Path,
+    commit: &'a str,
+    checker: OsString,
+    scratch: TempDir,
+}
+
+/// Writes the fixtures that the release in `clone` does not have yet.
+pub fn write_all(clone: &Path, commit: &str) -> Result {
+    for folder in [".faultline", "target/live"].map(|name| clone.join(name)) {
+        if folder.exists() {
+            fs::remove_dir_all(folder)?;
+        }
+    }
+    let checker = program_in(clone, "checker").get_program().to_owned();
+    let release = Release {
+        clone,
+        commit,
+        checker,
+        scratch: tempfile::tempdir()?,
+    };
+    release.keep("commands.txt", &commands::list(&release.checker)?)?;
+    let result = release.reader().and_then(|()| release.record());
+    git(clone, &["checkout", "--", CODE])?;
+    result?;
+    release.class()?;
+    if clone.join("checker/live").exists() {
+        release.live()?;
+    }
+    let is_since = |first| git(&root(), &["merge-base", "--is-ancestor", first, commit]).is_ok();
+    if is_since(decisions::SINCE) {
+        release.decisions()?;
+    }
+    if is_since(ALL_FIXTURES_SINCE) {
+        release.values()?;
+        release.term()?;
+        release.export()?;
+        release.keep("update.json", &update::interrupted(&release.checker)?)?;
+    }
+    if is_since(ATTEMPTS_SINCE) {
+        let attempts = release.scratch.path().join("grades/attempts.json");
+        release.keep_file("term/attempts.json", &attempts)?;
+    }
+    Ok(())
+}
+
+/// The release that already stores this fixture with this text, if the two can share it.
+fn release_with(name: &str, text: &str) -> Option<&'static str> {
+    // Tests open `term` as a gradebook, so each release needs all of that folder.
+    if name.starts_with("term/") {
+        return None;
+    }
+    RELEASES.into_iter().find(|release| {
+        let stored = fixture(release, ".").join(name);
+        fs::read_to_string(stored).is_ok_and(|stored| stored == text)
+    })
+}
+
+/// The first file in or just below `folder` whose name has this start and end.
+fn find(folder: &Path, start: &str, end: &str) -> Result<PathBuf> {
+    let mut entries = WalkDir::new(folder)
+        .max_depth(2)
+        .sort_by_file_name()
+        .into_iter()
+        .flatten();
+    let found = entries.find(|entry| {
+        let name = entry.file_name().to_string_lossy();
+        name.starts_with(start) && name.ends_with(end)
+    });
+    Ok(found
+        .ok_or(format!("the release wrote no `{start}*{end}`"))?
+        .into_path())
+}
+
+impl Release<'_> {
+    fn checker(&self, arguments: &str) -> Command {
+        let mut command = Command::new(&self.checker);
+        command
+            .args(arguments.split_whitespace())
+            .current_dir(self.clone);
+        command
+            .env("FAULTLINE_TODAY", "2026-12-01")
+            .stdin(Stdio::null());
+        command
+    }
+
+    /// Never replaces a fixture: tests name values in them, and some differ from run to run.
+    fn keep(&self, name: &str, text: &str) -> Result {
+        for folder in [self.clone, self.scratch.path(), &root()] {
+            if text.contains(&*folder.to_string_lossy()) {
+                return Err(format!(
+                    "the fixture `{name}` would contain the path `{}`",
+                    folder.display()
+                )
+                .into());
+            }
+        }
+        let path = fixture(self.commit, name);
+        if path.exists() {
+            return Ok(());
+        }
+
+        match release_with(name, text) {
+            Some(other) => {
+                let list = fixture(self.commit, SHARED_FIXTURES);
+                let lines = fs::read_to_string(&list).unwrap_or_default();
+                write(&list, &format!("{lines}{other}/{name}\n"))?;
+            }
+            None => write(&path, text)?,
+        }
+        Ok(())
+    }
+
+    fn keep_file(&self, name: &str, file: &Path) -> Result {
+        let text =
+            fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))?;
+        self.keep(name, &text)
+    }
+
+    /// A reader who gets a hint, executes every copy of a call, and answers every question.
+    fn reader(&self) -> Result {
+        let mut patch = Command::new("patch");
+        patch.current_dir(self.clone.join("solutions/why-distribute/request-reply"));
+        patch.args([
+            "--silent",
+            "--output",
+            "-",
+            "src/lib.rs",
+            "wrong/carries-out-every-copy.patch",
+        ]);
+        let submission = term::as_submission(&run(&mut patch, 0)?);
+        self.keep("submission.rs", &submission)?;
+        run(&mut self.checker("hint request-reply"), 0)?;
+        let stub = fs::read_to_string(self.clone.join(CODE))?;
+        for (name, code, exit) in [
+            ("stub.json", &*stub, 1),
+            ("malformed.json", "not Rust\n", 3),
+            ("broken.json", &submission, 1),
+        ] {
+            write(&self.clone.join(CODE), code)?;
+            let report = run(&mut self.checker("run request-reply --format json"), exit)?;
+            self.keep(
+                name,
+                &report.lines().map(str::trim_start).collect::<String>(),
+            )?;
+        }
+        let plan = find(
+            &self.clone.join("target/faultline"),
+            "request-reply-late_",
+            ".plan.json",
+        )?;
+        self.keep_file("plan.json", &plan)?;
+        let answers = self.scratch.path().join("answers");
+        write(&answers, &"1\n".repeat(100_000))?;
+        // Most of these answers are wrong, so the exit code does not matter.
+        self.checker("quiz").stdin(File::open(answers)?).output()?;
+        self.keep_file(
+            "progress.toml",
+            &self.clone.join(".faultline/progress.toml"),
+        )
+    }
+
+    /// The record of the first hidden seed that the reader's code fails.
+    fn record(&self) -> Result {
+        for seed in 1..=50 {
+            let record = self.scratch.path().join(format!("{seed}.jsonl"));
+            let mut cargo = Command::new(tool("cargo"));
+            cargo.args(
+                "test --package request-reply --test grade -- --exact a_call_is_carried_out_once"
+                    .split(' '),
+            );
+            cargo.env("FAULTLINE_SECRET", "a-secret-word");
+            cargo.env("FAULTLINE_SEED", seed.to_string());
+            cargo.env("FAULTLINE_RECORD", &record);
+            let has_failed = !cargo.current_dir(self.clone).output()?.status.success();
+            if has_failed && fs::read_to_string(&record)?.contains("\"random\"") {
+                return self.keep_file("record.jsonl", &record);
+            }
+        }
+        Err("no hidden seed finds the bug in `submission.rs`".into())
+    }
+
+    /// A class of two, in which one student has handed in nothing.
+    fn class(&self) -> Result {
+        let [ada, bob, out] = ["ada", "bob", "out"].map(|name| self.scratch.path().join(name));
+        let submission = fs::read_to_string(fixture(self.commit, "submission.rs"))?;
+        write(&ada.join("request-reply.rs"), &submission)?;
+        fs::create_dir(&bob)?;
+        let mut grade = self.checker("grade --exercise request-reply --isolation process");
+        grade.arg("--course-secret").arg(fixture(".", "secret"));
+        run(grade.arg("--out").args([&out, &ada, &bob]), 0)?;
+        self.keep_file("grades.jsonl", &out.join("grades.jsonl"))?;
+        self.keep_file("grades.csv", &out.join("grades.csv"))?;
+        self.keep_file("gradescope.json", &out.join("gradescope/ada.json"))
+    }
+
+    fn live(&self) -> Result {
+        let mut live = self.checker("live replicated-kv --storm 1 --code");
+        run(
+            live.arg("solutions/coordination/replicated-kv/src/lib.rs"),
+            0,
+        )?;
+        let log = fs::read_to_string(find(&self.clone.join("target/live"), "n0", ".disk")?)?;
+
+        // This is the file as it was after six records. It keeps its length, because a node rejects
+        // a log that has lost the zeros at its end.
+        let records = log.trim_end_matches('\0').split_inclusive('\n');
+        let records: String = records.take(6).collect();
+        let zeros = "\0".repeat(log.len() - records.len());
+        self.keep("node.disk", &(records + &zeros))
+    }
+
+    fn values(&self) -> Result {
+        let mut uses = String::new();
+        let earlier = RELEASES.into_iter().take_while(|it| *it != self.commit);
+        for release in earlier.chain([self.commit]) {
+            uses +=
+                &fs::read_to_string(root().join(format!("checker/dev/releases/api/{release}.rs")))?;
+        }
+        self.keep(
+            "values.txt",
+            &values::list(self.clone, &uses, &library_options(self.clone)),
+        )
+    }
+
+    fn term(&self) -> Result {
+        term::grade(|| self.checker(""), self.commit, self.scratch.path())?;
+        let grades = self.scratch.path().join("grades");
+        for name in [
+            "grades.jsonl",
+            "grades.csv",
+            "roster.json",
+            "gradescope/ada.json",
+        ] {
+            self.keep_file(&format!("term/{name}"), &grades.join(name))?;
+        }
+        for entry in fs::read_dir(grades.join("work"))? {
+            let entry = entry?;
+            self.keep_file(
+                &format!("term/work/{}", entry.file_name().display()),
+                &entry.path(),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn decisions(&self) -> Result {
+        let folder = self.scratch.path().join("decided");
+        decisions::Class::new(|| self.checker(""), self.commit, &folder)?.decide()?;
+        for name in decisions::FILES.into_iter().chain(["grades.csv"]) {
+            self.keep_file(
+                &format!("decided/{name}"),
+                &folder.join("grades").join(name),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn export(&self) -> Result {
+        let folder = self.scratch.path().join("students");
+        run(
+            self.checker("export --through request-reply --students")
+                .arg(&folder),
+            0,
+        )?;
+        self.keep_file(
+            "given.json",
+            &folder.join("exercises/why-distribute/request-reply/given.json"),
+        )
+    }
+}
