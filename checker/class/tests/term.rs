@@ -210,7 +210,7 @@ fn right_work_gets_all_points_and_wrong_work_gets_fewer() {
 
 #[test]
 fn a_search_that_is_cut_short_is_reported_to_instructor_and_student() {
-    let file = "checker/tests/wasteful/programs/database-replicated/raft-figure-2.rs";
+    let file = "checker/dev/corpus/wasteful/programs/database-replicated/raft-figure-2.rs";
     let office = Office::new();
     office.write(
         "1/ada/lib.rs",

@@ -4,7 +4,7 @@
 mod causes;
 mod decisive_steps;
 mod small_stories;
-#[path = "../verdict/mod.rs"]
+#[path = "../../dev/corpus/verdict/mod.rs"]
 #[expect(dead_code, reason = "these tests replay, and do not grade")]
 mod verdict;
 
@@ -39,7 +39,7 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
     let code = match design {
         Some(design) => patched(
             exercise,
-            &root.join("checker/tests").join(design),
+            &root.join("checker/dev/corpus").join(design),
             &file("patch"),
         ),
         None => read(&file("rs")),

@@ -105,7 +105,7 @@ fn a_comment_counts_unless_the_code_has_a_later_design() {
 #[test]
 fn independent_programs_have_no_starting_point() {
     let mut programs = 0;
-    for entry in walkdir::WalkDir::new(COURSE.root.join("checker/tests/programs")) {
+    for entry in walkdir::WalkDir::new(COURSE.root.join("checker/dev/corpus/programs")) {
         let path = entry.unwrap().into_path();
         if path.extension().is_some_and(|ending| ending == "rs") {
             let code = fs::read_to_string(&path).unwrap();

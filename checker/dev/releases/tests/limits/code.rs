@@ -10,7 +10,7 @@ use crate::value::Value;
 
 pub const FOLDERS: [&str; 2] = ["checker", "exercises"];
 
-const NOT_PRODUCT: [&str; 4] = ["benches", "examples", "target", "tests"];
+const NOT_PRODUCT: [&str; 5] = ["benches", "corpus", "examples", "target", "tests"];
 
 pub struct Definition {
     pub file: String,

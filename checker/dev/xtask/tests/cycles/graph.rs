@@ -41,7 +41,7 @@ fn crate_roots(folder: &Path, prefix: &str) -> Vec<String> {
     let mut roots = Vec::new();
     for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
         match &*entry.file_name().to_string_lossy() {
-            "node_modules" | "target" | "tests" => {}
+            "corpus" | "node_modules" | "target" | "tests" => {}
             name @ ("lib.rs" | "main.rs") => roots.push(format!("{prefix}{name}")),
             name if entry.path().is_dir() => {
                 roots.extend(crate_roots(&entry.path(), &format!("{prefix}{name}/")))

@@ -38,7 +38,7 @@ const FAMILIES: [&str; 6] = [
 ];
 
 fn programs() -> PathBuf {
-    root().join("checker/tests/programs")
+    root().join("checker/dev/corpus/programs")
 }
 
 fn short_name(file: &Path) -> String {

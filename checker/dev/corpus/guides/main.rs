@@ -51,7 +51,7 @@ const LEADER: [Program; 3] = [
 const PATHS: [[Program; 3]; 2] = [QUORUMS, LEADER];
 
 fn folder() -> PathBuf {
-    root().join("checker/tests/guides")
+    root().join("checker/dev/corpus/guides")
 }
 
 /// The program that follows a path up to the milestone `last`.

@@ -15,7 +15,7 @@ use verdict::{Verdict, check, exercise, files_below, folder_name, patched, read}
 const TEXTBOOK_RAFT: &str = "database-replicated/raft-figure-2.rs";
 
 fn programs() -> PathBuf {
-    root().join("checker/tests/wasteful/programs")
+    root().join("checker/dev/corpus/wasteful/programs")
 }
 
 /// Grades `code` on the exercise in whose folder `file` is.
