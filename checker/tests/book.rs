@@ -1,4 +1,5 @@
-//! `book`, with the stand-ins for mdBook, cargo and a browser in `fixtures/book`. `browser/served.test.js` uses the real ones.
+//! `book`, with the stand-ins for mdBook, cargo and a browser in `fixtures/book`.
+//! `checker/dev/book/browser/served.test.js` uses the real ones.
 
 #![cfg(unix)]
 

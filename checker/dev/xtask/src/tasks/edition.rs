@@ -44,7 +44,7 @@ pub fn run(shell: &Shell, only: Option<&str>) -> Result<()> {
     let student = |program| shell.cmd(program).env_remove("CARGO_TARGET_DIR");
     let checker = |line: &str| student("cargo".into()).arg("checker").args(line.split(' '));
     expect(1, "not implemented yet", checker("run request-reply"))?;
-    let follow_book = student(root.join("checker/tests/browser/run-edition")).arg(&edition);
+    let follow_book = student(root.join("checker/dev/book/browser/run-edition")).arg(&edition);
     if let Some(pattern) = only {
         let options = ["--test-reporter=tap", "--test-name-pattern", pattern];
         return Ok(follow_book.args(options).run()?);

@@ -200,7 +200,7 @@ fn package_with_uncommitted_work(shell: &Shell) -> Result<PathBuf> {
     let _folder = shell.push_dir("source");
     for name in [
         ".faultline/progress.toml",
-        "checker/tests/browser/node_modules/a.js",
+        "checker/dev/book/browser/node_modules/a.js",
         "notes.md",
         "secret",
         &STUB.replace("lib.rs", "mine.rs"),
