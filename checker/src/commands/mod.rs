@@ -1,6 +1,5 @@
 //! The commands, one per file. Each one uses the other modules to do its work.
 
-mod adopt;
 mod book;
 mod completions;
 mod continue_exercise;
@@ -21,7 +20,6 @@ mod solution;
 mod submit;
 mod update;
 
-pub use adopt::adopt;
 pub use book::{book, book_as_text};
 pub use completions::completions;
 pub use continue_exercise::{continue_exercise, offer};
@@ -39,7 +37,7 @@ pub use reset::reset;
 pub use reset_files::reset_files;
 pub use run::{remember, run, run_scenario};
 pub use sabotage::sabotage;
-pub use solution::{solution, solution_diff};
+pub use solution::{adopt, solution, solution_diff};
 pub use submit::{submit, submit_repository};
 pub use update::update;
 

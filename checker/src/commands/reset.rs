@@ -5,10 +5,10 @@ use std::path::Path;
 
 use super::chosen;
 use crate::cli::ResetArgs;
-use crate::own_files::{self, MAIN};
 use crate::progress;
 use crate::report::layout::WIDTH;
 use crate::stub::{Written, back_up_crate, write_stub};
+use crate::submission::own_files::{self, MAIN};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};

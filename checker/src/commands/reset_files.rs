@@ -5,8 +5,8 @@ use std::path::Path;
 
 use super::reset::confirmed_with;
 use crate::cli::{FileArgs, ResetArgs};
-use crate::own_files::{self, MAIN};
 use crate::stub::{WRITABLE, back_up};
+use crate::submission::own_files::{self, MAIN};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::paths::{forward_slashes, name_in};

@@ -67,7 +67,7 @@ pub fn choose(
         &replay.course.root,
         &replay.exercise.code_folder().join("src"),
     );
-    let provided = crate::handlers::provided_sources(replay.exercise);
+    let provided = crate::report::handlers::provided_sources(replay.exercise);
     let is_own = |file: &str| {
         let path = replay.course.root.join(file);
         forward_slashes(file).starts_with(&own) && !provided.iter().any(|it| path.starts_with(it))

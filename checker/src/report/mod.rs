@@ -9,6 +9,7 @@ mod debrief;
 mod detail;
 pub(crate) mod diagnostics;
 mod finish;
+pub(crate) mod handlers;
 mod hours;
 mod hunt;
 mod interim;

@@ -4,10 +4,10 @@ use formats::analysis::Analysis;
 use formats::record::Difference;
 use formats::released::Side;
 
+use super::handlers::Handlers;
 use super::layout::{WIDTH, field, hanging, paragraph, verbatim};
 use super::story::{Detail, Form, Told, analyzed, opening};
 use super::{Next, Report, rule};
-use crate::handlers::Handlers;
 use course::manifest::read_patience;
 use course::model::{Edition, Exercise, Scenario};
 use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};

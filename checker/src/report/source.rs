@@ -13,7 +13,7 @@ use story::escape::visible;
 use story::text::fit;
 use story::timeline::{Details, Timeline};
 
-use crate::handlers::{Handlers, SourceLine, provided_sources};
+use super::handlers::{Handlers, SourceLine, provided_sources};
 
 /// The code of a run. It is read once, so that drawing reads no files.
 #[derive(Default)]

@@ -7,13 +7,13 @@ use formats::analysis::Analysis;
 use formats::record::{Run, Story};
 use formats::{chart, diagram};
 
+use super::handlers::is_provided;
 use super::layout::{LABELED, WIDTH, field, labeled, paragraph, verbatim};
 use super::source::Sources;
 use super::story_lists;
 use super::story_parts::{INDENT, chart_lines};
 use super::story_rows::{Rows, SHORT_TABLE, rows};
 use super::{Brief, Next};
-use crate::handlers::is_provided;
 use crate::terminal::plain;
 use course::model::{Exercise, Kind};
 use runner::grading::Outcome;

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::{MAIN_SEPARATOR_STR, Path, PathBuf};
 
-use crate::own_files::{self, MAIN};
 use crate::submission::Files;
-use crate::{diff, progress, shared_crates};
+use crate::submission::own_files::{self, MAIN};
+use crate::terminal::diff;
+use crate::{progress, shared_crates};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;

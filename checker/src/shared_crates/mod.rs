@@ -16,7 +16,7 @@ use runner::processes::block_on;
 use runner::scratch::document;
 use toml_edit::DocumentMut;
 
-use crate::own_files::{self, MAIN, MANIFEST};
+use crate::submission::own_files::{self, MAIN, MANIFEST};
 
 pub use copies::is_copy;
 

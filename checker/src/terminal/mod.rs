@@ -1,6 +1,7 @@
 //! What all screens and dialogs need from the terminal: its size, its input, and text that fits it.
 
 pub(crate) mod cells;
+pub(crate) mod diff;
 mod editor;
 mod keyboard;
 pub mod markdown;

@@ -26,7 +26,7 @@ use super::screen::{Screen, View};
 use super::terminal::{Inputs, Terminal};
 use super::verdict::Verdict;
 use crate::color::Color;
-use crate::picture;
+use crate::opener::picture;
 use crate::progress;
 use crate::terminal::{Editor, plain, size};
 use course::error::{Error, Result};

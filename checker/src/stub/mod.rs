@@ -1,13 +1,14 @@
 //! Writes a stub or other code to the reader's file, without ever losing its contents.
 
+pub(crate) mod backup_folders;
+
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-use crate::backup_folders;
-use crate::own_files::{MAIN, MANIFEST};
 use crate::progress;
 use crate::submission::Files;
+use crate::submission::own_files::{MAIN, MANIFEST};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;

@@ -1,11 +1,16 @@
 //! `solution`: shows the annotated solution once the exercise has passed.
 
+mod adopt;
+mod design;
+mod module_files;
+
 use std::io::Write;
 
 use super::chosen;
 use crate::cli::SolutionArgs;
-use crate::module_files;
-use crate::{diff, own_files, progress};
+use crate::progress;
+use crate::submission::own_files;
+use crate::terminal::diff;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::inlined::Inlined;
@@ -13,6 +18,8 @@ use course::manifest::read_milestone;
 use course::model::{Course, Edition, Exercise};
 use course::rust_source::markers;
 use runner::stub::read;
+
+pub use adopt::adopt;
 
 /// Prints the path of the annotated solution and the solution itself.
 ///
@@ -111,7 +118,7 @@ fn name_other_designs(course: &Course, exercise: &Exercise, out: &mut dyn Write)
 }
 
 /// Fails in the students' edition.
-pub(super) fn require_solutions(course: &Course, id: &str) -> Result<()> {
+fn require_solutions(course: &Course, id: &str) -> Result<()> {
     if course.edition == Edition::Students {
         return Err(Error::Usage(format!(
             "this edition of the course has no solutions\n\

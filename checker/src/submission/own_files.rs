@@ -11,7 +11,7 @@ use runner::stub::{read_if_exists, stubs_of};
 use toml_edit::{DocumentMut, Item, TableLike};
 use walkdir::WalkDir;
 
-use crate::submission::{Files, main_file, used};
+use super::{Files, main_file, used};
 
 /// The reader's main file, by its path in the exercise.
 pub const MAIN: &str = "src/lib.rs";

@@ -1,5 +1,7 @@
 //! Opens files in the reader's default program for them.
 
+pub(crate) mod picture;
+
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::mpsc;

@@ -11,9 +11,9 @@ use runner::files::TEMPORARY_PREFIX;
 use serde_json::{Value, json};
 use walkdir::WalkDir;
 
-use crate::own_files::{self, MAIN};
 use crate::progress::date;
 use crate::submission::Files;
+use crate::submission::own_files::{self, MAIN};
 
 /// Lists a backup's files, and has its time, which the files lose when they are copied.
 const INDEX: &str = ".backup.json";

@@ -11,11 +11,11 @@ use course::rust_source::markers;
 use runner::stub::without_api_path;
 use story::text::wrap;
 
-use crate::module_files;
+use super::module_files;
 use crate::origin::Origin;
-use crate::own_files::MAIN;
 use crate::report::layout::{WIDTH, hanging};
 use crate::submission::Files;
+use crate::submission::own_files::MAIN;
 
 const COMMENT_WIDTH: usize = 120;
 

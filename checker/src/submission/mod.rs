@@ -1,5 +1,7 @@
 //! What a student hands in. `submit` packs it in this program, and then checks it in `class`.
 
+pub(crate) mod own_files;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Write};

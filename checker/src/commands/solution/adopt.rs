@@ -12,18 +12,18 @@ use runner::stub::read_if_exists;
 use story::text::wrap;
 use walkdir::WalkDir;
 
-use super::chosen;
-use super::reset::confirmed;
-use super::solution::require_solutions;
-use crate::backup_folders::{self, Backup};
+use super::design::Design;
+use super::require_solutions;
 use crate::cli::{AdoptArgs, SolutionArgs};
-use crate::design::Design;
+use crate::commands::chosen;
+use crate::commands::reset::confirmed;
 use crate::origin::Origin;
-use crate::own_files::{self, MAIN};
 use crate::progress::{self, Progress};
 use crate::report::layout::{WIDTH, verbatim};
 use crate::stub::back_up_crate;
+use crate::stub::backup_folders::{self, Backup};
 use crate::submission::Files;
+use crate::submission::own_files::{self, MAIN};
 
 /// Replaces the reader's program, after a confirmation and a backup.
 ///
