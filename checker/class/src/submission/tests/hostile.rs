@@ -122,3 +122,11 @@ fn names_are_shown_as_what_they_are() {
         "a\\u{1b}[31m\\u{202e}b\\xff"
     );
 }
+
+#[test]
+fn the_test_programs_in_a_zipped_course_are_not_a_students_work() {
+    for folder in ["checker/dev/corpus", "checker/tests"] {
+        let path = format!("course/{folder}/programs/raft-log/solution.rs");
+        assert!(crate::file_names::is_passed_over(&path), "{path}");
+    }
+}
