@@ -11,7 +11,9 @@ const LAYERS: [&str; 9] = [
 
 fn source() -> PathBuf {
     // The package `simulator-tests` runs these tests, too.
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../simulator/src")
+    let above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    let mut folders = above.map(|folder| folder.join("simulator/src"));
+    folders.find(|folder| folder.is_dir()).unwrap()
 }
 
 fn entries(folder: &Path) -> Vec<PathBuf> {

@@ -20,7 +20,10 @@ mod inner;
 #[test]
 #[ignore = "slow: builds the simulator twice more"]
 fn a_crate_with_its_own_allocator_gets_plans_pictures_and_commands() {
-    let simulator = Path::new(env!("CARGO_MANIFEST_DIR")).with_file_name("simulator");
+    // The package `simulator-tests` runs this test, too.
+    let above = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    let mut folders = above.map(|folder| folder.join("simulator"));
+    let simulator = folders.find(|folder| folder.is_dir()).unwrap();
     let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("Jo's work");
     let write = |file: &str, text: &str| {
         fs::create_dir_all(root.join(file).parent().unwrap()).unwrap();

@@ -10,7 +10,8 @@ use crate::value::Value;
 
 pub const FOLDERS: [&str; 2] = ["checker", "exercises"];
 
-const NOT_PRODUCT: [&str; 5] = ["benches", "corpus", "examples", "target", "tests"];
+/// Earlier releases have `benches` outside `dev`.
+const NOT_PRODUCT: [&str; 5] = ["benches", "dev", "examples", "target", "tests"];
 
 pub struct Definition {
     pub file: String,
