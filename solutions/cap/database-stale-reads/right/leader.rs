@@ -103,7 +103,7 @@ impl Node for Database {
     }
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        let Some(key) = key_of(&request) else {
+        let Some(key) = placement::key_of(&request) else {
             return;
         };
 
@@ -224,21 +224,10 @@ impl Database {
     }
 }
 
-/// Returns `None` for the requests of later milestones.
-fn key_of(request: &Request) -> Option<&str> {
-    match request {
-        Request::Get(key)
-        | Request::Put(key, _)
-        | Request::Delete(key)
-        | Request::GetStale(key) => Some(key),
-        _ => None,
-    }
-}
-
 #[path = "leader/store.rs"]
 mod store;
 
-#[path = "../../../partitions/database-sharded/right/leader/placement.rs"]
+#[path = "leader/placement.rs"]
 mod placement;
 
 #[path = "leader/raft.rs"]

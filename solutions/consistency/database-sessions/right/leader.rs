@@ -121,7 +121,7 @@ impl Node for Database {
     }
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        let Some(key) = key_of(&request) else {
+        let Some(key) = placement::key_of(&request) else {
             return;
         };
 
@@ -223,7 +223,7 @@ impl Database {
     /// How recent the store is. Uncommitted entries do not count: they are not applied, and may
     /// still be replaced.
     fn position(&self) -> u64 {
-        self.raft.applied as u64
+        self.raft.applied() as u64
     }
 
     fn propose(&mut self, ctx: &mut Context<Self>, command: Command) {
@@ -259,23 +259,17 @@ impl Database {
     }
 }
 
-/// Returns `None` for the requests of later milestones.
-fn key_of(request: &Request) -> Option<&str> {
-    match request {
-        Request::Get(key)
-        | Request::Put(key, _)
-        | Request::Delete(key)
-        | Request::GetStale(key)
-        | Request::SessionWrite(key, _)
-        | Request::SessionRead(key, _) => Some(key),
-        _ => None,
+/// What a token needs from Raft.
+impl Raft {
+    fn applied(&self) -> usize {
+        self.applied
     }
 }
 
 #[path = "leader/store.rs"]
 mod store;
 
-#[path = "../../../partitions/database-sharded/right/leader/placement.rs"]
+#[path = "leader/placement.rs"]
 mod placement;
 
 #[path = "../../../cap/database-stale-reads/right/leader/raft.rs"]

@@ -133,7 +133,7 @@ impl Node for Database {
     }
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
-        let Some(key) = key_of(&request) else {
+        let Some(key) = placement::key_of(&request) else {
             return;
         };
 
@@ -289,28 +289,13 @@ impl Database {
     }
 }
 
-/// Returns `None` for the requests of later milestones.
-fn key_of(request: &Request) -> Option<&str> {
-    match request {
-        Request::Get(key)
-        | Request::Put(key, _)
-        | Request::Delete(key)
-        | Request::GetStale(key)
-        | Request::SessionWrite(key, _)
-        | Request::SessionRead(key, _)
-        | Request::Swap(_, key, ..)
-        | Request::Increment(_, key, _) => Some(key),
-        _ => None,
-    }
-}
-
 #[path = "leader/store.rs"]
 mod store;
 
 #[path = "leader/retries.rs"]
 mod retries;
 
-#[path = "../../../partitions/database-sharded/right/leader/placement.rs"]
+#[path = "leader/placement.rs"]
 mod placement;
 
 #[path = "leader/raft.rs"]

@@ -122,7 +122,7 @@ impl Database {
         };
 
         ctx.set_timer(RETRY_AFTER, Timer::Retry(id));
-        let Some(key) = key_of(&request) else {
+        let Some(key) = placement::key_of(&request) else {
             return;
         };
         let members = self.placement.members(self.placement.group_of(key));
@@ -161,14 +161,6 @@ impl Database {
             ctx.cancel_timer(Timer::Retry(id));
             ctx.reply(call, response);
         }
-    }
-}
-
-/// Returns `None` for the requests of later milestones.
-fn key_of(request: &Request) -> Option<&str> {
-    match request {
-        Request::Get(key) | Request::Put(key, _) | Request::Delete(key) => Some(key),
-        _ => None,
     }
 }
 

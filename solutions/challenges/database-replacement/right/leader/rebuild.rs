@@ -59,7 +59,7 @@ impl Rebuild {
             Rebuild::Done => return,
         };
 
-        for peer in &raft.peers {
+        for peer in raft.peers() {
             ctx.send(*peer, message.clone());
         }
         ctx.set_timer(RETRY_AFTER, Timer::Rebuild);
@@ -82,8 +82,8 @@ impl Rebuild {
         }
 
         terms.insert(peer, term);
-        if terms.len() == raft.peers.len() {
-            let highest = terms.values().copied().fold(raft.term, u64::max);
+        if terms.len() == raft.peers().len() {
+            let highest = terms.values().copied().fold(raft.term(), u64::max);
             let term = highest + 1;
             raft.enter_term(ctx, term);
             *self = Rebuild::Learning { term };
@@ -105,6 +105,14 @@ impl Rebuild {
 
 /// What a rebuild needs from Raft.
 impl Raft {
+    pub fn term(&self) -> u64 {
+        self.term
+    }
+
+    pub fn peers(&self) -> &[NodeId] {
+        &self.peers
+    }
+
     /// The term of the last entry that is known to be committed.
     fn committed_term(&self) -> u64 {
         self.log.end_at(self.committed).term

@@ -2,6 +2,8 @@
 
 use simulator::NodeId;
 
+use super::api::Request;
+
 const GROUP_SIZE: usize = 3;
 
 /// A group's number. Group 0 has the first three nodes, and so on.
@@ -26,6 +28,14 @@ impl Placement {
 
     pub fn group_of(self, key: &str) -> Group {
         hash(key) as usize % self.nodes.div_ceil(GROUP_SIZE)
+    }
+}
+
+/// Returns `None` for the requests of later milestones.
+pub fn key_of(request: &Request) -> Option<&str> {
+    match request {
+        Request::Get(key) | Request::Put(key, _) | Request::Delete(key) => Some(key),
+        _ => None,
     }
 }
 
