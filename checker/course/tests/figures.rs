@@ -1,4 +1,4 @@
-//! `{{#figure}}`. The figures themselves are tested in `checker/dev/book/figures` and in a browser.
+//! `{{#figure}}`. The figures themselves are tested in `checker/tests/figures` and in a browser.
 
 use std::fs;
 use std::path::Path;

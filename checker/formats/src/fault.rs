@@ -12,7 +12,7 @@
 //! |---|---|
 //! | this one | the variant, with its name, nodes, times and milder forms |
 //! | `formats/src/released/faults.rs` | its entry in a plan: a released variant with values that no existing plan needs |
-//! | `simulator/src/world/` | its effect |
+//! | `simulator/src/world/inject.rs` | its effect, as a call of the part whose state it changes |
 //! | `simulator/src/story/words.rs` | its description |
 //! | `simulator/src/faults/` | the method of `Faults` that declares it, and the runs that choose it |
 //!

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import axe from "axe-core";
-import { NAMES, load } from "../figures/book.mjs";
+import { NAMES, load } from "../../../tests/figures/book.mjs";
 import { opened, tab } from "./site.js";
 
 const { SCREENSHOTS, BOOK } = process.env;

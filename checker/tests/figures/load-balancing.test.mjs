@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Random, mean } from "../../../../book/src/figures/base/random.mjs";
-import { PICK, WINDOW, presentAt, simulate } from "../../../../book/src/figures/load-balancing/model.mjs";
+import { Random, mean } from "../../../book/src/figures/base/random.mjs";
+import { PICK, WINDOW, presentAt, simulate } from "../../../book/src/figures/load-balancing/model.mjs";
 import { load, near } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("load-balancing");

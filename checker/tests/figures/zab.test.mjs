@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Random } from "../../../../book/src/figures/base/random.mjs";
-import { paxos, simulate, zab } from "../../../../book/src/figures/zab/model.mjs";
+import { Random } from "../../../book/src/figures/base/random.mjs";
+import { paxos, simulate, zab } from "../../../book/src/figures/zab/model.mjs";
 import { load } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("zab");

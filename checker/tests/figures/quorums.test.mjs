@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { percent } from "../../../../book/src/figures/base/elements.mjs";
-import { range } from "../../../../book/src/figures/base/settings.mjs";
+import { percent } from "../../../book/src/figures/base/elements.mjs";
+import { range } from "../../../book/src/figures/base/settings.mjs";
 import { load } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("quorums");

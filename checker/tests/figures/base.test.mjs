@@ -1,8 +1,8 @@
 // The shared base, and what must hold for every figure.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Random, mean, percentiles } from "../../../../book/src/figures/base/random.mjs";
-import { decode, encode, range } from "../../../../book/src/figures/base/settings.mjs";
+import { Random, mean, percentiles } from "../../../book/src/figures/base/random.mjs";
+import { decode, encode, range } from "../../../book/src/figures/base/settings.mjs";
 import { NAMES, load, near } from "./book.mjs";
 
 test("samples have the moments and percentiles of their distributions", () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Random } from "../../../../book/src/figures/base/random.mjs";
-import { MAX_EDITS, apply, edits, transform } from "../../../../book/src/figures/operational-transforms/model.mjs";
+import { Random } from "../../../book/src/figures/base/random.mjs";
+import { MAX_EDITS, apply, edits, transform } from "../../../book/src/figures/operational-transforms/model.mjs";
 import { load } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("operational-transforms");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sum } from "../../../../book/src/figures/base/random.mjs";
-import { DURATION, STALL, TRACE_EVERY, stateAt } from "../../../../book/src/figures/retry-storm/model.mjs";
+import { sum } from "../../../book/src/figures/base/random.mjs";
+import { DURATION, STALL, TRACE_EVERY, stateAt } from "../../../book/src/figures/retry-storm/model.mjs";
 import { load, near } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("retry-storm");

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { percent } from "../../../../book/src/figures/base/elements.mjs";
-import { Random, percentiles } from "../../../../book/src/figures/base/random.mjs";
-import { loadPage, percentile } from "../../../../book/src/figures/tail-latency/model.mjs";
+import { percent } from "../../../book/src/figures/base/elements.mjs";
+import { Random, percentiles } from "../../../book/src/figures/base/random.mjs";
+import { loadPage, percentile } from "../../../book/src/figures/tail-latency/model.mjs";
 import { load, near } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("tail-latency");

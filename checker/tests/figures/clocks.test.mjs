@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Random } from "../../../../book/src/figures/base/random.mjs";
-import { NAMES, misordered, relation, scriptOf, simulate, smaller } from "../../../../book/src/figures/clocks/model.mjs";
+import { Random } from "../../../book/src/figures/base/random.mjs";
+import { NAMES, misordered, relation, scriptOf, simulate, smaller } from "../../../book/src/figures/clocks/model.mjs";
 import { load } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("clocks");

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { percent } from "../../../../book/src/figures/base/elements.mjs";
-import { mean, percentiles } from "../../../../book/src/figures/base/random.mjs";
-import { range } from "../../../../book/src/figures/base/settings.mjs";
+import { percent } from "../../../book/src/figures/base/elements.mjs";
+import { mean, percentiles } from "../../../book/src/figures/base/random.mjs";
+import { range } from "../../../book/src/figures/base/settings.mjs";
 import { load, near } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("hash-ring");

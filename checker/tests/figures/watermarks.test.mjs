@@ -1,7 +1,7 @@
 // @ts-check
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { WINDOW, countInWindows, stream } from "../../../../book/src/figures/watermarks/model.mjs";
+import { WINDOW, countInWindows, stream } from "../../../book/src/figures/watermarks/model.mjs";
 import { load } from "./book.mjs";
 
 const { preset, quoted, answer } = await load("watermarks");

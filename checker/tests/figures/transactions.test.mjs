@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { ORDERS, execute, moveEarlier } from "../../../../book/src/figures/transactions/model.mjs";
-import { WORKLOADS } from "../../../../book/src/figures/transactions/workloads.mjs";
+import { ORDERS, execute, moveEarlier } from "../../../book/src/figures/transactions/model.mjs";
+import { WORKLOADS } from "../../../book/src/figures/transactions/workloads.mjs";
 import { load } from "./book.mjs";
 
 const { run, preset, answer } = await load("transactions");

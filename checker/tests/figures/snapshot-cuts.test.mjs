@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { range } from "../../../../book/src/figures/base/settings.mjs";
-import { BRANCHES, END, TRANSFERS } from "../../../../book/src/figures/snapshot-cuts/model.mjs";
+import { range } from "../../../book/src/figures/base/settings.mjs";
+import { BRANCHES, END, TRANSFERS } from "../../../book/src/figures/snapshot-cuts/model.mjs";
 import { load } from "./book.mjs";
 
 const { run, preset, answer } = await load("snapshot-cuts");

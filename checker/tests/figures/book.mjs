@@ -1,10 +1,10 @@
 // @ts-check
-/// <reference types="../browser/node_modules/@types/node" />
+/// <reference types="../../dev/book/browser/node_modules/@types/node" />
 // The book's figures, and the pages that show them.
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 
-const PAGES = new URL("../../../../book/src/", import.meta.url);
+const PAGES = new URL("../../../book/src/", import.meta.url);
 const pages = readdirSync(PAGES, { recursive: true, encoding: "utf8" })
   .filter((path) => path.endsWith(".md"))
   .map((path) => ({ path, text: readFileSync(new URL(path, PAGES), "utf8") }));
@@ -14,7 +14,7 @@ export const NAMES = process.env.FIGURES?.split(" ") ?? readdirSync(new URL("fig
 
 /** @param {string} name */
 export async function load(name) {
-  /** @type {import("../../../../book/src/figures/base/settings.mjs").Figure<any, any>} */
+  /** @type {import("../../../book/src/figures/base/settings.mjs").Figure<any, any>} */
   const figure = (await import(new URL(`figures/${name}/figure.mjs`, PAGES).href)).default;
   const showing = pages.filter(({ text }) => text.includes(`\n\n{{#figure ${name}}}\n`));
   // A figure can also have a standalone page. Its lesson is the page in a chapter's folder.

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { YEAR, unavailability } from "../../../../book/src/figures/availability/model.mjs";
-import { percent } from "../../../../book/src/figures/base/elements.mjs";
+import { YEAR, unavailability } from "../../../book/src/figures/availability/model.mjs";
+import { percent } from "../../../book/src/figures/base/elements.mjs";
 import { load, near } from "./book.mjs";
 
 const { preset, quoted, answer } = await load("availability");

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { range } from "../../../../book/src/figures/base/settings.mjs";
+import { range } from "../../../book/src/figures/base/settings.mjs";
 import { load } from "./book.mjs";
 
 const { run, preset, answer } = await load("rate-limiting");

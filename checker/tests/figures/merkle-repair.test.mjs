@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { range } from "../../../../book/src/figures/base/settings.mjs";
-import { KEYS } from "../../../../book/src/figures/merkle-repair/model.mjs";
+import { range } from "../../../book/src/figures/base/settings.mjs";
+import { KEYS } from "../../../book/src/figures/merkle-repair/model.mjs";
 import { load } from "./book.mjs";
 
 const { run, preset, answer } = await load("merkle-repair");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LATENCY, estimate, stateAt } from "../../../../book/src/figures/phi-accrual/model.mjs";
-import { phi, zScore } from "../../../../book/src/figures/phi-accrual/normal.mjs";
+import { LATENCY, estimate, stateAt } from "../../../book/src/figures/phi-accrual/model.mjs";
+import { phi, zScore } from "../../../book/src/figures/phi-accrual/normal.mjs";
 import { load, near } from "./book.mjs";
 
 const { figure, run, preset, quoted, answer } = await load("phi-accrual");
