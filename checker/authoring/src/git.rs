@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use runner::git::ask;
+use runner::git;
 
 /// The contents of a file in the last commit; `None` if it was not committed, or if the course is not in git.
 pub fn committed(root: &Path, file: &str) -> Option<String> {
@@ -62,4 +62,8 @@ pub fn changed(root: &Path, since: Option<&str>) -> Option<Vec<String>> {
     let new = ["ls-files", "-z", "--others", "--exclude-standard"];
     let files = ask(root, &diff)? + &ask(root, &new)?;
     Some(files.split_terminator('\0').map(str::to_owned).collect())
+}
+
+fn ask(root: &Path, arguments: &[&str]) -> Option<String> {
+    git::output(git::command_with_users_variables(root).args(arguments))
 }

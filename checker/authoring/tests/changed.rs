@@ -70,3 +70,21 @@ fn changes_count_from_where_the_branch_began() {
     assert_eq!(affected(&course, Some("main")), "doubts");
     assert_eq!(affected(&course, Some("HEAD")), "");
 }
+
+#[test]
+fn variables_can_say_where_the_repository_is() {
+    let course = Course::new();
+    course.write(".gitignore", "/target\n/elsewhere\n");
+    course.git(&["init", "--quiet"]);
+    commit(&course);
+    let expected = course.run(&["verify", "--changed"]);
+
+    std::fs::rename(course.path(".git"), course.path("elsewhere")).unwrap();
+    let output = course
+        .command(&["verify", "--changed"])
+        .env("GIT_DIR", course.path("elsewhere"))
+        .env("GIT_WORK_TREE", course.path(""))
+        .output()
+        .unwrap();
+    assert_eq!(course.told(&output), expected);
+}
