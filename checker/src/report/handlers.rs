@@ -383,6 +383,20 @@ fn tick(timer: Timer) {
     }
 
     #[test]
+    fn braces_in_a_pattern_do_not_end_an_arm() {
+        for body in [
+            "for Entry { key } in entries { send(Get) }",
+            "if let Old { .. } | New { .. } = entry { send(Get) }",
+        ] {
+            let mut handlers = Handlers::default();
+            let source =
+                format!("fn on_message() {{ match message {{ Put => {body}\nGet => get() }} }}");
+            handlers.add("node", &source);
+            assert_eq!(handlers.find("on_message", "Get")[0].line, 2, "{body}");
+        }
+    }
+
+    #[test]
     fn an_exercise_may_have_other_names_for_its_callbacks() {
         let mut handlers = Handlers::default();
         handlers.add(

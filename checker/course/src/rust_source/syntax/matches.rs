@@ -118,9 +118,10 @@ fn end_of_arm(file: &File, body: Range<usize>) -> usize {
         file.token(body.start),
         "{" | "if" | "match" | "for" | "while" | "loop"
     );
+    // Braces also appear in the patterns of `if let` and `for`, where `=`, `|` or `in` follows them.
     let is_continued = |open: usize| {
         let next = file.token(file.closer(open) + 1);
-        matches!(next, "else" | "," | "." | "=")
+        matches!(next, "else" | "," | "." | "=" | "|" | "in")
     };
 
     // The comma in `collect::<BTreeMap<_, _>>()` does not end the arm.
