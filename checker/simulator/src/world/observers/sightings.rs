@@ -120,51 +120,69 @@ impl Sightings {
         scheduler: &Scheduler,
     ) {
         let (now, events) = (scheduler.now(), scheduler.events());
-        let writes = slot.writes();
+        // These two are consumed even if nothing is recorded, or they would count for the next callback.
         let past = &mut self.nodes[node.index()];
-        let written = writes - std::mem::replace(&mut past.writes, writes);
+        let writes = slot.writes() - std::mem::replace(&mut past.writes, slot.writes());
         let (from, input) = self.input.take().unwrap_or((node, callback as u64));
         if now < self.since || self.is_over || events >= self.last_event {
             return;
         }
-        // A set, as bits: how many nodes get a message, and how many calls an answer, makes no new kind.
-        let outputs = slot.own.actions.iter().fold(0, |outputs, action| {
-            let shape = match *action {
-                Action::Send { message, .. } => scheduler.store.shape_of_message(message),
-                Action::Reply { response, .. } => !slot.own.responses[response].shape(),
-                Action::SetTimer { .. } => 1,
-                Action::CancelTimer { .. } => 2,
-                Action::Note(_) => return outputs,
-            };
-            outputs | 1 << (mix(shape) % 64)
-        });
-        let syncs = slot.own.disk.syncs().len() as u32;
-        let first = slot.syncs_at(now) + 1;
-        let is_dirty = slot.has_unsynced();
-        let is_exposed = is_dirty && slot.own.actions.iter().any(Action::is_output);
-        let sends = slot
-            .own
-            .actions
-            .iter()
-            .filter(|action| matches!(action, Action::Send { .. }));
-        let disk = u64::from(is_exposed) << 16 | written.min(3) << 8 | u64::from(syncs.min(3));
-        let signature = combine(combine(input, outputs), disk);
+
+        let input_and_outputs = combine(input, kinds_of_outputs(slot, scheduler));
+        let signature = combine(input_and_outputs, use_of_disk(slot, writes));
         if signature != past.signature {
             (past.before, past.signature) = (past.signature, signature);
         }
+
+        let first_sync = slot.syncs_at(now) + 1;
+        let is_send = |action: &&Action| matches!(action, Action::Send { .. });
+        let sends = slot.own.actions.iter().filter(is_send).count();
         self.callbacks.push(Sighting {
             at: now,
             node,
             from,
             signature,
             before: past.before,
-            syncs: first..first + syncs,
+            syncs: first_sync..first_sync + slot.own.disk.syncs().len() as u32,
             input,
-            writes: written,
-            sends: u8::try_from(sends.count()).unwrap_or(u8::MAX),
-            is_dirty,
+            writes,
+            sends: u8::try_from(sends).unwrap_or(u8::MAX),
+            is_dirty: slot.has_unsynced(),
             events,
             is_checking: self.is_checking,
         });
     }
+}
+
+/// The shapes that a callback sends, and what it does with timers. This is a set, as bits, so that
+/// sending a message to more nodes, or replying to more calls, does not make a new kind of callback.
+fn kinds_of_outputs(slot: &Slot, scheduler: &Scheduler) -> u64 {
+    // Any two numbers would do, because a shape is a hash.
+    const SETS_TIMER: u64 = 1;
+    const CANCELS_TIMER: u64 = 2;
+
+    let mut kinds = 0;
+    for action in &slot.own.actions {
+        let shape = match *action {
+            Action::Send { message, .. } => scheduler.store.shape_of_message(message),
+            // Inverted, to keep a response apart from a message of the same shape.
+            Action::Reply { response, .. } => !slot.own.responses[response].shape(),
+            Action::SetTimer { .. } => SETS_TIMER,
+            Action::CancelTimer { .. } => CANCELS_TIMER,
+            Action::Note(_) => continue,
+        };
+        kinds |= 1 << (mix(shape) % 64);
+    }
+    kinds
+}
+
+/// How a callback that wrote this often has used the disk, with one byte for each aspect.
+fn use_of_disk(slot: &Slot, writes: u64) -> u64 {
+    // Larger counts are all alike, or each size of a batch would be a new kind of callback.
+    const MANY: u64 = 3;
+
+    let syncs = slot.own.disk.syncs().len() as u64;
+    let has_output_before_sync =
+        slot.has_unsynced() && slot.own.actions.iter().any(Action::is_output);
+    u64::from(has_output_before_sync) << 16 | writes.min(MANY) << 8 | syncs.min(MANY)
 }
