@@ -25,7 +25,7 @@
 //! | file | what it decides about a fault |
 //! |---|---|
 //! | `formats/src/span.rs`, `story/src/picture/` | its duration and appearance |
-//! | `story/src/timeline/steps.rs` | its timeline row |
+//! | `story/src/timeline/steps/` | its timeline row |
 //! | `simulator/src/examine/charted.rs` | its chart band |
 //! | `runner/src/grading/ranking.rs` | its rank in `PLAINEST_FIRST` |
 //! | `runner/src/released/hints.rs` | the words that hints use for it, in `MEANT` |

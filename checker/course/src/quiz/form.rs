@@ -106,7 +106,7 @@ pub static QUESTION: Form = Form {
         optional(
             "trace",
             Value::Text,
-            "A recorded run, drawn below the prompt: \"exercise/scenario wrong=slug\".",
+            "A recorded run, drawn with the prompt: \"exercise/scenario wrong=slug\".",
         ),
         required(
             "context",

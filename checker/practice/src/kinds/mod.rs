@@ -7,7 +7,9 @@
 //!    can contain. Texts are Markdown, as in a quiz.
 //! 2. Draw the outcome first where you can, and then values that fit it. Otherwise, one answer
 //!    tends to be far more common than the rest.
-//! 3. Add a solver that uses another method to `tests/keys/solvers.rs`, and the tempting shortcuts
+//! 3. Students can read the file, so do not compute the answer in the way that an exercise asks
+//!    for. `verify` catches only copied lines.
+//! 4. Add a solver that uses another method to `tests/keys/solvers.rs`, and the tempting shortcuts
 //!    to `tests/keys/blind.rs`. Students get this folder, but not those tests.
 //!
 //! A test pins the exam of one seed, so a change to any statement fails until you update that
