@@ -178,3 +178,62 @@ fn a_mark_that_an_earlier_releases_update_has_dropped_is_named() {
     assert_has(&text, "lost their marks");
     assert_has(&text, "\n  book/src/locks.md\n");
 }
+
+const DESIGN: &str = "solutions/basics/two/right/mine.rs";
+const SHARED: &str = "solutions/basics/one/src/store.rs";
+const SHARED_BY_THAT: &str = "solutions/basics/one/right/other/log.rs";
+const STORE: &str = "#[path = \"../right/other/log.rs\"]\nmod log;\n";
+const SHARING: &str = "#[path = \"../../one/src/store.rs\"]\nmod store;\n";
+
+/// An instructor's copy, with a design that shares two modules of the course.
+fn user_who_shares(copy: fn(&World, &str) -> Folder) -> (World, Folder) {
+    let (world, earlier) = user_of("0.1.5");
+    use_full_edition(&world.course, &earlier);
+    world.course.write(SHARED, STORE);
+    world.course.write(SHARED_BY_THAT, "// Earlier.\n");
+    world.course.init();
+
+    let user = copy(&world, "instructor");
+    user.write(DESIGN, SHARING);
+    (world, user)
+}
+
+#[test]
+fn a_design_gets_copies_of_the_shared_modules_that_have_changed() {
+    let by_0_1_6 = "rm -r .faultline/update/previous/solutions";
+    for (copy, meanwhile) in [
+        (World::unzip as fn(&World, &str) -> Folder, ""),
+        (World::clone, by_0_1_6),
+    ] {
+        let (world, user) = user_who_shares(copy);
+        world.course.write("README.md", "Third.\n");
+        world.course.commit();
+        assert!(!update(&world, &user, meanwhile).contains("share"));
+        assert_eq!(user.read(DESIGN), SHARING);
+
+        world.course.write(SHARED_BY_THAT, "// Later.\n");
+        world.course.commit();
+        let text = update(&world, &user, meanwhile);
+        let copies = "solutions/basics/two/src/from-0.1.6";
+        assert_has(&text, &format!("these folders:\n  {copies}\n"));
+        assert_eq!(
+            user.read(DESIGN),
+            "#[path = \"../src/from-0.1.6/basics/one/src/store.rs\"]\nmod store;\n"
+        );
+        let copy_of = |name: &str| user.read(&name.replace("solutions", copies));
+        assert_eq!(copy_of(SHARED), STORE);
+        assert_eq!(copy_of(SHARED_BY_THAT), "// Earlier.\n");
+        assert_eq!(user.read(SHARED_BY_THAT), "// Later.\n");
+    }
+}
+
+#[test]
+fn a_design_whose_earlier_modules_are_unknown_is_named() {
+    let (world, user) = user_who_shares(World::unzip);
+    world.course.remove(SHARED);
+    world.course.commit();
+
+    let text = update(&world, &user, "find .faultline -name store.rs -delete");
+    assert_has(&text, &format!("`#[path]` attributes:\n  {DESIGN}\n"));
+    assert_eq!(user.read(DESIGN), SHARING);
+}

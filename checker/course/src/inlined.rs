@@ -43,6 +43,32 @@ pub struct ModuleFile {
     pub declaration: Range<usize>,
 }
 
+impl ModuleFile {
+    /// Gives its declaration this `#[path]`, among the lines of its parent. Their indices stay.
+    #[doc(hidden)]
+    pub fn set_path(&self, lines: &mut [String], path: &str) {
+        let Some((item, attributes)) = lines[self.declaration.clone()].split_last_mut() else {
+            return;
+        };
+        for old_path in attributes.iter_mut().filter(|line| is_path(line)) {
+            old_path.clear();
+        }
+        item.insert_str(0, &format!("#[path = \"{path}\"]\n"));
+    }
+
+    /// Whether its declaration has a `#[path]`, among the lines of its parent.
+    #[doc(hidden)]
+    pub fn has_path(&self, lines: &[String]) -> bool {
+        lines[self.declaration.clone()]
+            .iter()
+            .any(|line| is_path(line))
+    }
+}
+
+fn is_path(attribute: &str) -> bool {
+    attribute.starts_with("#[path")
+}
+
 /// Where a line is stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -238,7 +264,7 @@ fn block(declaration: &[Line], body: Vec<Line>) -> Vec<Line> {
         lines.push(line);
     }
     body.next_if(|line| line.text.trim().is_empty());
-    let attributes = attributes.filter(|line| !line.text.starts_with("#[path"));
+    let attributes = attributes.filter(|line| !is_path(&line.text));
     lines.extend(attributes.cloned());
 
     lines.push(in_place_of_item(item.text.replacen(';', " {", 1)));

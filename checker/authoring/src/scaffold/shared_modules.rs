@@ -10,29 +10,14 @@ pub fn share(design: &Inlined, copy: &str) -> (String, Vec<String>) {
     let mut shared = Vec::new();
 
     for module in &design.modules {
-        let declaration = if module.parent == *design.root.name {
-            &mut lines[module.declaration.clone()]
-        } else {
+        if module.parent != *design.root.name {
             if shared.contains(&module.parent) {
                 shared.push(module.source.name.to_string());
             }
-            continue;
-        };
-        let Some((item, attributes)) = declaration.split_last_mut() else {
-            continue;
-        };
-
-        match attributes
-            .iter_mut()
-            .find(|line| line.starts_with("#[path"))
-        {
-            Some(old_path) => old_path.clear(),
-            None if would_lose_submodules(module) => continue,
-            None => {}
+        } else if module.has_path(&lines) || !would_lose_submodules(module) {
+            module.set_path(&mut lines, &relative(folder, &module.source.name));
+            shared.push(module.source.name.to_string());
         }
-        let path = relative(folder, &module.source.name);
-        item.insert_str(0, &format!("#[path = \"{path}\"]\n"));
-        shared.push(module.source.name.to_string());
     }
     (lines.concat(), shared)
 }

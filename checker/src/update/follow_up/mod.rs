@@ -10,6 +10,7 @@ mod ownership;
 mod patches;
 pub mod previous;
 mod roles;
+mod shared_modules;
 
 use std::fs;
 use std::path::Path;
@@ -42,6 +43,8 @@ pub fn follow_up(root: &Path) -> String {
 
     let parts = [
         actions(root, &own),
+        // This comes before the patches, which apply again afterward.
+        shared_modules::keep(root, &own, &journal.summary),
         patches::report(root, &own),
         marks::report(root, &journal.summary),
     ];

@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use course::rust_source::modules::below;
+
 use super::changelog::{self, Release};
 use crate::update::Journal;
 use crate::update::finish::{FOLDER, NEW};
@@ -32,7 +34,8 @@ impl Previous {
     }
 }
 
-/// Keeps the version, the changelog, and the solutions that the user has written patches for.
+/// Keeps the version, the changelog, the solutions that the user has written patches for, and the
+/// modules of the user's designs.
 pub fn keep(known: &Known) -> io::Result<()> {
     let own = known.own;
     write_copy(&own.root, VERSION, &version_of(own).unwrap_or_default())?;
@@ -45,6 +48,13 @@ pub fn keep(known: &Known) -> io::Result<()> {
             wanted.extend(code.map(String::as_str));
         }
     }
+
+    let is_own_code = |name: &&String| {
+        name.starts_with("solutions/") && name.ends_with(".rs") && !known.is_untouched(name)
+    };
+    let own_code = own.stamps.keys().filter(is_own_code);
+    let modules = Vec::from_iter(own_code.flat_map(|name| below(&own.root, name)));
+    wanted.extend(modules.iter().map(String::as_str));
 
     for name in wanted {
         if let Some(text) = own.text(name) {
