@@ -11,6 +11,7 @@ use runner::cargo::tool;
 use runner::rustc::BuildTarget;
 use runner::scratch::Workspace;
 use testkit::Course;
+use walkdir::{DirEntry, WalkDir};
 
 const CODE: &str = "exercises/basics/doubling/src/lib.rs";
 
@@ -62,7 +63,14 @@ fn submit_builds_only_in_the_configured_folder() {
     let output = command.env("CARGO_TARGET_DIR", outside.path()).output();
     let told = course.told(&output.unwrap());
     assert!(told.contains("✓ doubling compiles"), "{told}");
-    assert!(!course.path("target").exists());
+
+    // A build reads the clock of the course's own file system, which takes one file there.
+    let entries = WalkDir::new(course.path("target")).into_iter().flatten();
+    let files = entries.filter(|entry| entry.file_type().is_file());
+    assert_eq!(
+        Vec::from_iter(files.map(DirEntry::into_path)),
+        [course.path("target/faultline/cache/clock.lock")]
+    );
 }
 
 #[test]
