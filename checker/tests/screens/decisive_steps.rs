@@ -2,10 +2,11 @@
 
 use super::{assert_has, shown};
 
-const CAS_PAXOS: Option<&str> = Some("screens/database-consensus/guide-step-1d.rs");
-const CONSUMER: Option<&str> = Some("screens/consumer-group/pause-outlives-revocation.rs");
-const LATCH: Option<&str> = Some("screens/leader-latch/busy-after-expiry.rs");
-const MAP_REDUCE: Option<&str> = Some("screens/map-reduce/excludes-every-worker.rs");
+const CAS_PAXOS: Option<&str> = Some("checker/tests/screens/database-consensus/guide-step-1d.rs");
+const CONSUMER: Option<&str> =
+    Some("checker/tests/screens/consumer-group/pause-outlives-revocation.rs");
+const LATCH: Option<&str> = Some("checker/tests/screens/leader-latch/busy-after-expiry.rs");
+const MAP_REDUCE: Option<&str> = Some("checker/tests/screens/map-reduce/excludes-every-worker.rs");
 
 #[test]
 #[ignore = "slow: builds a design"]
@@ -179,7 +180,7 @@ fn a_missing_record_is_named_by_its_index() {
 #[test]
 #[ignore = "slow: builds a design"]
 fn a_wrong_price_gets_a_hint_about_the_price() {
-    let stub = Some("../../exercises/why-distribute/ask-again/src/lib.rs");
+    let stub = Some("exercises/why-distribute/ask-again/src/lib.rs");
     let shown = shown("ask-again", "fixed-price", stub);
     assert_has(&shown.report, "Only the server knows the price.");
 }
@@ -187,7 +188,7 @@ fn a_wrong_price_gets_a_hint_about_the_price() {
 #[test]
 #[ignore = "slow: builds a design"]
 fn both_results_for_the_same_lines_are_shown() {
-    let stub = Some("../../exercises/why-distribute/scatter-gather/src/lib.rs");
+    let stub = Some("exercises/why-distribute/scatter-gather/src/lib.rs");
     let shown = shown("scatter-gather", "counts-twice", stub);
     assert_has(
         &shown.report,

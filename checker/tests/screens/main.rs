@@ -21,9 +21,9 @@ use story::words::uncolored;
 use testkit::root;
 use verdict::{exercise, patched, read, with_suite};
 
-const RAFT: Option<&str> = Some("programs/database-replicated/raft-groups.rs");
+const RAFT: Option<&str> = Some("checker/dev/corpus/programs/database-replicated/raft-groups.rs");
 const RAFT_WITH_TRANSACTIONS: Option<&str> =
-    Some("programs/database-transactions/raft-groups-2pc.rs");
+    Some("checker/dev/corpus/programs/database-transactions/raft-groups-2pc.rs");
 
 struct Shown {
     report: String,
@@ -33,15 +33,13 @@ struct Shown {
 
 /// Replays a case, and checks what holds for all: no row is blamed unless it panics, no assertion
 /// is suggested, and the report has a readable length.
+///
+/// `design` is the program that the case patches, as a path from the project's root.
 fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
     let (root, exercise) = (root(), exercise(id));
     let file = |extension| root.join(format!("checker/tests/screens/{id}/{name}.{extension}"));
     let code = match design {
-        Some(design) => patched(
-            exercise,
-            &root.join("checker/dev/corpus").join(design),
-            &file("patch"),
-        ),
+        Some(design) => patched(exercise, &root.join(design), &file("patch")),
         None => read(&file("rs")),
     };
     let plan = formats::json::read_plan(&read(&file("plan.json"))).unwrap();

@@ -51,7 +51,7 @@ fn a_small_failure_is_shown_instead_of_hundreds_of_reads() {
 #[test]
 #[ignore = "slow: builds a design"]
 fn what_a_check_does_after_the_wrong_response_is_not_counted() {
-    let design = Some("screens/database-stale-reads/new-leader-appends-no-entry.rs");
+    let design = Some("checker/tests/screens/database-stale-reads/new-leader-appends-no-entry.rs");
     let report = shown("database-stale-reads", "commit-index-not-saved", design).report;
     assert_has(&report, "Two faults and two operations are enough");
 }
@@ -59,7 +59,7 @@ fn what_a_check_does_after_the_wrong_response_is_not_counted() {
 #[test]
 #[ignore = "slow: builds a design"]
 fn a_panic_in_a_common_function_shows_its_caller_and_the_state() {
-    let design = Some("screens/database-transactions/grants-are-never-forgotten.rs");
+    let design = Some("checker/tests/screens/database-transactions/grants-are-never-forgotten.rs");
     let report = shown("database-consensus", "follower-behind-the-snapshot", design).report;
 
     let (_, state) = report.split_once("at the panic:").unwrap();
