@@ -18,7 +18,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The released commits, oldest first. `add-release` extends the list.
-pub const RELEASES: [&str; 7] = [
+pub const RELEASES: [&str; 8] = [
     "4a2e31e", // 0.1.0
     "ede3515", // 0.1.1
     "b1a9991", // 0.1.2
@@ -26,6 +26,7 @@ pub const RELEASES: [&str; 7] = [
     "4ebeeb5", // 0.1.4
     "88bfe04", // 0.1.5
     "db54e46", // 0.1.6
+    "3d876aa", // 0.1.7
 ];
 
 /// The first release whose points and hidden seeds must stay.

@@ -5,10 +5,9 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use releases::source::library_options;
 use releases::{
-    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, commands, decisions, fixture,
-    program_in, root, run, term, values, write,
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, decisions, fixture, program_in,
+    root, run, term, write,
 };
 use runner::cargo::tool;
 use tempfile::TempDir;
@@ -39,7 +38,6 @@ pub fn write_all(clone: &Path, commit: &str) -> Result {
         checker,
         scratch: tempfile::tempdir()?,
     };
-    release.keep("commands.txt", &commands::list(&release.checker)?)?;
     let result = release.reader().and_then(|()| release.record());
     git(clone, &["checkout", "--", CODE])?;
     result?;
@@ -52,7 +50,6 @@ pub fn write_all(clone: &Path, commit: &str) -> Result {
         release.decisions()?;
     }
     if is_since(ALL_FIXTURES_SINCE) {
-        release.values()?;
         release.term()?;
         release.export()?;
         release.keep("update.json", &update::interrupted(&release.checker)?)?;
@@ -228,19 +225,6 @@ impl Release<'_> {
         let records: String = records.take(6).collect();
         let zeros = "\0".repeat(log.len() - records.len());
         self.keep("node.disk", &(records + &zeros))
-    }
-
-    fn values(&self) -> Result {
-        let mut uses = String::new();
-        let earlier = RELEASES.into_iter().take_while(|it| *it != self.commit);
-        for release in earlier.chain([self.commit]) {
-            uses +=
-                &fs::read_to_string(root().join(format!("checker/dev/releases/api/{release}.rs")))?;
-        }
-        self.keep(
-            "values.txt",
-            &values::list(self.clone, &uses, &library_options(self.clone)),
-        )
     }
 
     fn term(&self) -> Result {

@@ -1,4 +1,4 @@
-//! Pins a commit as a release: lists its public items, has it write its fixtures, and adds it to every list of releases.
+//! Records a commit as a release: has it write its fixtures, and adds it to every list of releases.
 
 mod fixtures;
 mod lists;
@@ -82,18 +82,6 @@ fn add(source: &str, version: Option<&str>) -> Result {
     let commit = commit(&root, &commit(&clone, "HEAD")?)?;
     // This can reject the version, so it comes before the slow steps.
     let lists = lists::extended(&clone, &commit, version)?;
-    if !root
-        .join(format!("checker/dev/releases/api/{commit}.rs"))
-        .exists()
-    {
-        println!("Listing the public items of {commit}.");
-        run(
-            Command::new("python3")
-                .arg(root.join("checker/dev/releases/list-api"))
-                .arg(&commit),
-            0,
-        )?;
-    }
     println!("Building {commit} and writing its fixtures.");
     fixtures::write_all(&clone, &commit)?;
     // `update` merges with these if a copy of this release has no git history.
@@ -105,8 +93,7 @@ fn add(source: &str, version: Option<&str>) -> Result {
     for (name, text) in lists {
         releases::write(&root.join(name), &text)?;
     }
-    println!("Add its new limits and defaults to checker/dev/releases/limits.txt.");
-    println!("Pinned {commit}. Run `cargo test -p releases`, then commit the changes.");
+    println!("Recorded {commit}. Run `cargo test -p releases`, then commit the changes.");
     println!("To publish it, push a tag: see \"Adding a release\" in docs/compatibility.md.");
     Ok(())
 }
