@@ -257,7 +257,7 @@ fn color_repeats_what_the_words_say() {
     let course = course();
     let colored = run(&course, &["quiz", "--color", "always"], DAY, "2\n1 2\nq\n");
     let plain = run(&self::course(), &["quiz"], DAY, "2\n1 2\nq\n");
-    let mut parser = vt100::Parser::new(200, 100, 0);
+    let mut parser = vt100::Parser::new(200.try_into().unwrap(), 100.try_into().unwrap(), 0);
     parser.process(colored.replace('\n', "\r\n").as_bytes());
     assert_eq!(parser.screen().contents().trim_end(), plain.trim_end());
     assert!(colored.contains("\u{1b}[1;31m✗ Wrong.") || colored.contains("\u{1b}[31;1m✗ Wrong."));

@@ -63,7 +63,7 @@ impl Terminal {
             master,
             child,
             output,
-            parser: vt100::Parser::new(ROWS, columns, 0),
+            parser: vt100::Parser::new(ROWS.try_into().unwrap(), columns.try_into().unwrap(), 0),
             settings_before,
         }
     }

@@ -56,7 +56,7 @@ impl Terminal {
             .spawn(slave)
             .unwrap();
         let screen = Screen {
-            parser: vt100::Parser::new(40, 80, 0),
+            parser: vt100::Parser::new(40.try_into().unwrap(), 80.try_into().unwrap(), 0),
             seen: Vec::new(),
             closed: false,
         };
@@ -113,7 +113,7 @@ impl Terminal {
             .unwrap()
             .parser
             .screen_mut()
-            .set_size(rows, cols);
+            .set_size(rows.try_into().unwrap(), cols.try_into().unwrap());
         self.master.resize(Size::new(rows, cols)).unwrap();
     }
 
