@@ -10,5 +10,5 @@
   }
 
   for (const event of ["load", "hashchange"]) addEventListener(event, () => unfold(":target"));
-  for (const event of ["load", "search-highlighted"]) addEventListener(event, () => unfold("mark[data-markjs]"));
+  addEventListener("load", () => unfold("mark[data-markjs]"));
 })();

@@ -91,19 +91,10 @@ fn a_preview_is_that_of_the_page_or_its_chapter_or_the_book() {
 }
 
 #[test]
-fn an_own_title_or_template_keeps_working() {
+fn a_page_can_have_a_title_of_its_own() {
     let course = Course::new();
     let [head] = heads(&course, json!({}), [("a.md", "{{#title A & B}}")]);
     assert_eq!(meta(&head, "og:title"), "A &amp; B");
-
-    course.write("book/theme/index.hbs", "<head>{{{ title }}}</head>");
-    let [page] = built(&course, json!({}), [("a.md", "{{#title A & B}}")]);
-    assert!(page.contains("<title>A &amp; B</title>"), "{page}");
-    assert!(!course.read(HEAD).contains("<meta"));
-
-    course.write("book/theme/index.hbs", "<title>{{ title }}</title>");
-    let [page] = built(&course, json!({}), [("a.md", "Words.")]);
-    assert!(!page.contains("{{#title"), "{page}");
 }
 
 #[test]

@@ -2,16 +2,13 @@
 //! run no scripts.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
+use story::escape;
 
 use super::{Page, description, is_standalone, partial, setting};
 use crate::book::sidebar::html_file;
-
-/// How the template of release 0.1.4 inserts the elements. An instructor may have an edited copy.
-const UNESCAPED_TITLE: &str = "{{{ title }}}";
 
 /// The settings that all heads share.
 pub(super) struct Heads<'c> {
@@ -20,44 +17,29 @@ pub(super) struct Heads<'c> {
     book_title: &'c str,
     /// Where the book is published, without a slash at the end.
     address: Option<&'c str>,
-    /// Whether the template has [`UNESCAPED_TITLE`].
-    are_in_title: bool,
-}
-
-/// What fills the heads. One of the two fields is empty.
-#[derive(Default)]
-pub(super) struct Elements {
-    /// The text for `head.hbs`.
-    pub sections: String,
-    /// A `{{#title …}}` with all elements for the end of each page, by the page's path.
-    pub directives: BTreeMap<String, String>,
 }
 
 impl<'c> Heads<'c> {
     pub fn new(context: &'c Value) -> Heads<'c> {
         let setting = |pointer| setting(context, pointer);
         let book = Path::new(setting("/root").unwrap_or("."));
-        let theme = book.join(setting("/config/output/html/theme").unwrap_or("theme"));
-        let template = fs::read_to_string(theme.join("index.hbs")).unwrap_or_default();
-
         let address = setting("/config/output/html/site-url").filter(|it| it.contains("://"));
         Heads {
             folder: book.join(setting("/config/book/src").unwrap_or("src")),
             book_title: setting("/config/book/title").unwrap_or("Faultline"),
             address: address.map(|it| it.trim_end_matches('/')),
-            are_in_title: template.contains(UNESCAPED_TITLE),
         }
     }
 
-    /// The elements of all pages, in the form that the book's template takes.
-    pub fn of(&self, pages: &[Page]) -> Elements {
+    /// The elements of all pages, as the text for `head.hbs`.
+    pub fn of(&self, pages: &[Page]) -> String {
         let openings = Vec::from_iter(pages.iter().map(|page| description::of_page(page.text)));
         let mut uses = BTreeMap::<&str, usize>::new();
         for opening in openings.iter().flatten() {
             *uses.entry(opening).or_default() += 1;
         }
 
-        let mut all = Elements::default();
+        let mut sections = String::new();
         for (number, (page, opening)) in pages.iter().zip(&openings).enumerate() {
             let description = match opening.as_deref() {
                 Some(opening) if uses[opening] == 1 => opening.to_owned(),
@@ -66,20 +48,9 @@ impl<'c> Heads<'c> {
             };
             let elements = self.elements(page, &description);
 
-            if self.are_in_title {
-                all.directives
-                    .insert(page.path.clone(), self.directive(page, &elements));
-            } else {
-                all.sections += &partial::section(page.native_path, number == 0, &elements);
-            }
+            sections += &partial::section(page.native_path, number == 0, &elements);
         }
-        all
-    }
-
-    fn directive(&self, page: &Page, elements: &str) -> String {
-        let default_title = format!("{} - {}", page.name, self.book_title);
-        let title = escaped(own_title(page.text).unwrap_or(&default_title));
-        format!("\n\n{{{{#title <title>{title}</title>{elements}}}}}\n")
+        sections
     }
 
     fn elements(&self, page: &Page, description: &str) -> String {
@@ -90,7 +61,10 @@ impl<'c> Heads<'c> {
             } else {
                 "name"
             };
-            html += &format!("<meta {kind}=\"{key}\" content=\"{}\">", escaped(content));
+            html += &format!(
+                "<meta {kind}=\"{key}\" content=\"{}\">",
+                escape::html(content)
+            );
         };
         meta("description", description);
         meta("og:type", "website");
@@ -157,9 +131,4 @@ fn own_title(text: &str) -> Option<&str> {
     let (before, rest) = text.split_once(DIRECTIVE)?;
     let (title, _) = rest.split_once("}}")?;
     (!before.ends_with('\\')).then_some(title.trim())
-}
-
-/// A brace would end the directive.
-fn escaped(text: &str) -> String {
-    story::escape::html(text).replace('}', "&#125;")
 }

@@ -10,7 +10,7 @@ use std::path::Path;
 use serde_json::Value;
 
 pub use groups::{INSTRUCTOR_PAGES, is_standalone};
-use head::{Elements, Heads};
+use head::Heads;
 pub use partial::is_generated_head;
 
 use crate::error::Result;
@@ -33,7 +33,8 @@ struct Page<'b> {
 
 /// What to add to the pages of a book.
 pub(super) struct Site {
-    heads: Elements,
+    /// The text for `head.hbs`.
+    heads: String,
     groups: String,
     /// The paths of the pages with [`CLONE_COMMANDS`]. Searching the expanded pages would take much longer.
     cloning: Vec<String>,
@@ -65,7 +66,7 @@ impl Site {
 
     /// Writes `head.hbs` into the theme of the course in `root`.
     pub fn write_heads(&self, root: &Path) -> Result<()> {
-        partial::write(root, &self.heads.sections)
+        partial::write(root, &self.heads)
     }
 
     /// Completes the expanded `content` of the page that has this path in the book.
@@ -77,10 +78,6 @@ impl Site {
                 "```console\n$ git clone --depth 1 {repository} faultline\n$ cd faultline\n```"
             );
             *content = content.replace(&format!("\n{CLONE_COMMANDS}"), &format!("\n{commands}"));
-        }
-
-        if let Some(head) = self.heads.directives.get(path) {
-            content.push_str(head);
         }
     }
 }

@@ -57,8 +57,8 @@ pub(super) fn section(path: &str, is_first_page: bool, elements: &str) -> String
         format!("(and (not is_index) {is_page})")
     };
 
-    // Two braces would begin an expression.
-    let elements = elements.replace('{', "&#123;");
+    // Two braces would begin or end an expression.
+    let elements = elements.replace('{', "&#123;").replace('}', "&#125;");
     format!("{{{{#if {condition}}}}}\n{elements}\n{{{{/if}}}}\n")
 }
 
