@@ -1,5 +1,6 @@
-// Included by a page whose sections have moved. It sends a link to one of their anchors, which `data-anchors` matches, on to
-// the page `data-to`. The id of a run contains the name of its page, so `data-as` can give the new id.
+// For an author's page whose sections have moved (see docs/book.md). It sends a link to one of their
+// anchors, which `data-anchors` matches, on to the page `data-to`. The id of a run contains the name
+// of its page, so `data-as` can give the new id.
 {
   const { to, anchors, as: newId } = document.currentScript.dataset;
   const follow = () => {

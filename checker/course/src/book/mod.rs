@@ -19,6 +19,7 @@ mod exercise;
 pub mod expand;
 mod figure;
 pub mod folds;
+mod former_anchors;
 mod generated;
 pub mod guides;
 mod html;

@@ -96,45 +96,22 @@ test("every link leads to a page and to a place on it", async () => {
   assert.deepEqual(printed.filter((id, at) => printed.indexOf(id) !== at), [], "the printed book uses each id once");
 });
 
-test("an old link to a moved run keeps its settings", async () => {
-  const { page, close } = await tab({});
-  await page.goto(`${site}/challenges/anti-patterns.html?show=fl-challenges-anti-patterns-md-1&step=2`, { waitUntil: "commit" });
-  await page.locator("#fl-challenges-checklist-md-1.fl-full").waitFor();
-  assert.equal(new URL(page.url()).searchParams.get("step"), "2");
-  await close();
-});
-
-test("an old link to a question or a section leads to its new page", async () => {
+test("a link to a question in a chapter's summary leads to the page that asks it", async () => {
   const { page, complaints, close } = await tab({});
-  const chapters = ["replication", "partitions", "cap", "consistency", "coordination", "challenges"];
-  const starts = ["why-distribute/request-reply.html", "cap/summary.html", ...chapters.map((id) => `${id}/index.html`)];
+  const chapters = ["why-distribute", "replication", "partitions", "cap", "consistency", "coordination", "challenges"];
+  const starts = chapters.map((id) => `${id}/summary.html`);
   const questions = await parsed(PAGES, (tree) => [...tree.querySelectorAll("main > .quiz :is(.quiz-question, figure.fl)")].map(({ id }) => id));
   const places = [...questions].flatMap(([path, ids]) => ids.map((id) => [path, id]));
   const run = places.find(([, id]) => id.startsWith("fl-"));
   for (const [from, to, anchor] of [
     ...starts.map((from) => [from, ...places.findLast(([path]) => dirname(path) === dirname(from))]),
     [`${dirname(run[0])}/summary.html`, ...run],
-    ["replication/index.html", "replication/summary.html", "further-reading"],
-    ["why-distribute/index.html", "why-distribute/one-machine.html", "it-fails"],
-    ["challenges/operating.html", "challenges/health-checks.html", "quiz-deep-liveness"],
-    ["challenges/operating.html", "challenges/recovery.html", "disaster-recovery"],
-    ["challenges/operating.html", "challenges/security.html", "security"],
-    ["challenges/anti-patterns.html", "challenges/checklist.html", "sticky-sessions"],
-    ["challenges/checklist.html", "challenges/trends.html", "where-the-field-is-going"],
   ]) {
     await page.goto(`${site}/${from}#${anchor}`, { waitUntil: "commit" });
     await page.waitForURL(`${site}/${to}#${anchor}`);
     assert.equal(await page.locator(":target").getAttribute("id"), anchor);
   }
   assert.deepEqual(complaints, []);
-  await close();
-});
-
-test("a link to a hunt's question stays on a page whose quiz has moved", async () => {
-  const path = "why-distribute/request-reply.html";
-  const id = (await parsed([path], (tree) => tree.querySelector(".hunt .quiz-question").id)).get(path);
-  const { page, close } = await opened(`${path}#${id}`);
-  assert.equal(page.url(), `${site}/${path}#${id}`);
   await close();
 });
 

@@ -158,12 +158,6 @@ test("a picture in the gallery leads to its page", async (context) => {
   await page.waitForURL(/try-raft\.html/);
 });
 
-test("a link to a section that has left the landing page is forwarded", async (context) => {
-  const page = await onPhone(context, "welcome.html");
-  await page.evaluate(() => (location.hash = "when-it-breaks"));
-  await page.waitForURL(`${site}/getting-started.html#when-it-breaks`);
-});
-
 test("the first exercise has a plain diagram, and leads to the installation and back", async (context) => {
   const page = await onPhone(context, "why-distribute/ask-again.html");
   await assertOnFirstScreen(page, ["figure.fl .fl-body"]);

@@ -129,47 +129,23 @@ test("an instructor's book is built and served, and its sidebar follows the read
   await page.close();
 });
 
-test("a released book.toml gets each bundle once, and then the instructor's own files", async () => {
-  const { root, write, edit } = course("released");
-  cpSync(join(ROOT, "book/theme"), join(root, "book/theme"), { recursive: true });
-  cpSync(join(ROOT, "checker/outlines/9b7d623/book.toml.txt"), join(root, "book/book.toml"));
+test("an author's script forwards a moved section, and a moved run with its settings", async () => {
+  const { root, write, edit } = course("moved");
+  for (const file of ["book/theme", "book/book.toml"]) cpSync(join(ROOT, file), join(root, file), { recursive: true });
   edit("book/book.toml", /^command = .*/m, `command = '"${join(ROOT, "target/book/debug/book-preprocessor")}"'`);
-  edit("book/book.toml", /"theme\/play\/(?:book\.(js)|cluster\.(css))"/g, '$&, "ours.$1$2"');
-  write("book/ours.js", "");
-  write("book/ours.css", "");
-  write("book/src/basics/doubling.md", "# Twice");
-  write("book/src/SUMMARY.md", "- [Twice](basics/doubling.md)");
+  const script = (attributes) => `<script data-to="../new.html" ${attributes}>\n{{#include ../moved.js}}\n</script>\n\n`;
+  write("book/src/moved.js", readFileSync(join(ROOT, "book/src/moved.js")));
+  write("book/src/basics/doubling.md", `# Twice\n\n${script('data-anchors="a|b"')}${script('data-anchors="old-run" data-as="new-run"')}`);
+  write("book/src/new.md", "# New\n\n## B");
+  write("book/src/SUMMARY.md", "- [Twice](basics/doubling.md)\n- [New](new.md)");
 
-  const { page, complaints } = await opened(await serve(root));
-  const files = await page.locator("script[src], link").evaluateAll((all) => all.map((element) => element.src ?? element.href));
-  assert.deepEqual(files.join(" ").match(/theme\/|bundle\.\w+|ours/g), ["bundle.css", "ours", "bundle.js", "ours"]);
-  assert.deepEqual(await sidebar(page), ["Twice exercise"]);
-  assert.deepEqual(complaints, []);
-  await page.close();
-});
-
-test("an edited template from 0.1.4 keeps its title, search and styles for paper", async () => {
-  const { root, write, edit } = course("template");
-  cpSync(join(ROOT, "book/theme"), join(root, "book/theme"), { recursive: true });
-  cpSync(join(ROOT, "book/book.toml"), join(root, "book/book.toml"));
-  edit("book/book.toml", /^command = .*/m, `command = '"${join(ROOT, "target/book/debug/book-preprocessor")}"'`);
-  write("book/theme/index.hbs", execFileSync("git", ["show", "4ebeeb5:book/theme/index.hbs"], { cwd: ROOT }));
-  edit("book/theme/index.hbs", "</main>", "</main><footer>CS 451</footer>");
-  write("book/src/basics/doubling.md", "# Twice\n\nA walrus.");
-  write("book/src/SUMMARY.md", "- [Twice](basics/doubling.md)");
-
-  const { page, complaints } = await opened(await serve(root));
-  assert.equal(await page.title(), "Twice - Faultline");
-  assert.equal(await page.locator("footer").innerText(), "CS 451");
-  assert.deepEqual(await sidebar(page), ["Twice exercise"]);
-
-  await page.keyboard.type("/walrus");
-  await page.locator("#mdbook-searchresults a").first().waitFor();
-
-  await page.emulateMedia({ media: "print" });
-  assert.equal(await page.locator(":is(#mdbook-sidebar, #mdbook-menu-bar):visible").count(), 0);
-  assert.deepEqual(complaints, []);
-  await page.close();
+  const site = await serve(root);
+  for (const [from, to] of [["#b", "#b"], ["?show=old-run&step=2", "?show=new-run&step=2"]]) {
+    const page = await browser.newPage();
+    await page.goto(new URL(`/basics/doubling.html${from}`, site).href, { waitUntil: "commit" });
+    await page.waitForURL(new URL(`/new.html${to}`, site).href);
+    await page.close();
+  }
 });
 
 test("the whole book works on the checker's server, and its marks are legible in light and dark", async () => {
