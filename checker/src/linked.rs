@@ -14,7 +14,7 @@ use course::model::{Course, Exercise};
 use crate::color::Color;
 use crate::{shared_crates, subcommand};
 use runner::cargo::{Call, Severity};
-use runner::interface::with_required_edits;
+use runner::interface::{CompileErrors, with_required_edits};
 use runner::scratch::Workspace;
 
 /// The crate by which a program uses a file that replaces the learner's code.
@@ -42,21 +42,12 @@ pub enum Built {
 
 impl Program<'_> {
     /// Builds the program and replaces this process with it, with the same arguments. On Unix this returns only on failure.
+    /// The file `code` is the root of the crate `other_code`: as a module, it could not use `crate::`.
     ///
     /// # Errors
     /// Like [`Program::build`], and if the program cannot be started.
-    pub fn enter(&self, course: &Course, color: Color) -> Result<Exit> {
-        self.enter_with(course, None, color)
-    }
-
-    /// Like [`Program::enter`]. The file `code` is the root of [`OTHER_CODE`]: as a module, it could not use `crate::`.
-    pub(crate) fn enter_with(
-        &self,
-        course: &Course,
-        code: Option<&Path>,
-        color: Color,
-    ) -> Result<Exit> {
-        match self.build_with(course, code, color.stderr)? {
+    pub fn enter(&self, course: &Course, code: Option<&Path>, color: Color) -> Result<Exit> {
+        match self.build(course, code, color.stderr)? {
             Built::Ready(program) => subcommand::exec_program(&program, self.package),
             Built::DoesNotCompile(messages) => {
                 io::stderr().write_all(messages.as_bytes())?;
@@ -69,11 +60,7 @@ impl Program<'_> {
     ///
     /// # Errors
     /// If the folder `target` cannot be written, or if something other than the learner's code does not build.
-    pub fn build(&self, course: &Course, color: bool) -> Result<Built> {
-        self.build_with(course, None, color)
-    }
-
-    fn build_with(&self, course: &Course, code: Option<&Path>, color: bool) -> Result<Built> {
+    pub fn build(&self, course: &Course, code: Option<&Path>, color: bool) -> Result<Built> {
         let Program {
             package,
             exercise,
@@ -106,23 +93,19 @@ impl Program<'_> {
             diagnostics.any(|it| it.severity == Severity::Error && it.is_about("lib"))
         });
         let built = output.packages.get(&name).filter(|_| output.succeeded);
-        let mut diagnostics = output
-            .packages
-            .values()
-            .flat_map(|built| &built.diagnostics);
-        let is_outdated = diagnostics.any(|diagnostic| diagnostic.is_outdated());
-        let messages = output.complaints();
+        let errors = output.complaints();
         match built.and_then(|built| built.program("bin", &name)) {
             Some(program) => Ok(Built::Ready(program)),
             None if has_errors(&exercise.id) => {
-                let messages = with_required_edits(&course.root, exercise, messages);
-                Ok(Built::DoesNotCompile(messages))
+                let errors = CompileErrors::without_advice(errors.messages);
+                let errors = with_required_edits(&course.root, exercise, errors);
+                Ok(Built::DoesNotCompile(errors.to_string()))
             }
-            None if other_code_has_errors => Ok(Built::DoesNotCompile(messages)),
-            // An outdated adapter is not the learner's fault.
-            None if has_errors(&name) && is_outdated => Ok(Built::DoesNotCompile(messages)),
-            None if has_errors(&name) => Ok(Built::DoesNotCompile(messages + CONTRACT_ADVICE)),
-            None => Err(Error::DoesNotBuild { messages }),
+            None if other_code_has_errors => Ok(Built::DoesNotCompile(errors.messages)),
+            None if has_errors(&name) => {
+                Ok(Built::DoesNotCompile(errors.messages + CONTRACT_ADVICE))
+            }
+            None => Err(Error::DoesNotBuild(errors)),
         }
     }
 }

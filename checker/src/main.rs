@@ -65,7 +65,7 @@ fn main() -> ExitCode {
 /// How to undo a change to a supplied file that keeps the course from loading or building.
 fn advice_for(error: &Error) -> Option<String> {
     match error {
-        Error::Problems(_) | Error::DoesNotBuild { .. } => {
+        Error::Problems(_) | Error::DoesNotBuild(_) => {
             restore_advice(&course::find_root().ok()?, &error.to_string())
         }
         _ => None,

@@ -8,9 +8,11 @@ use std::fs;
 use course::model::{CONTRACT_FILE, Exercise};
 use serde::Serialize;
 
+/// Readers' code contains this comment, so its words must never change.
+const COMMENT_START: &str = "// Started from the course's design `";
+
 /// The design that a program started from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Origin {
     /// The name that it was adopted by: `solution` or its alias, or the name of its file in `right/`.
     pub design: String,
@@ -28,6 +30,26 @@ impl Origin {
         let code = fs::read(exercise.learner_file()).ok()?;
         Origin::parse(&String::from_utf8_lossy(&code))
     }
+
+    /// The origin that a comment in this code states.
+    pub fn parse(code: &str) -> Option<Origin> {
+        let (_, rest) = code.split_once(COMMENT_START)?;
+        let (design, rest) = rest.lines().next()?.split_once("` for milestone `")?;
+        let (milestone, _) = rest.split_once('`')?;
+        Some(Origin {
+            design: design.to_owned(),
+            milestone: milestone.to_owned(),
+        })
+    }
+
+    /// The lines that state it in the code.
+    pub(crate) fn comment(&self) -> String {
+        let Origin { design, milestone } = self;
+        format!(
+            "{COMMENT_START}{design}` for milestone `{milestone}`.\n\
+             // Keep this note while you build on that design: your results cite it.\n"
+        )
+    }
 }
 
 impl fmt::Display for Origin {
@@ -37,5 +59,27 @@ impl fmt::Display for Origin {
             f,
             "the course's design `{design}` for milestone `{milestone}`"
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_note_is_found_wherever_an_editor_leaves_it() {
+        let origin = Origin {
+            design: "chain".to_owned(),
+            milestone: "queue-2".to_owned(),
+        };
+        let note = origin.comment();
+        for code in [
+            format!("\u{feff}{note}"),
+            format!("mod a;\n  {note}"),
+            note.replace('\n', "\r\n"),
+        ] {
+            assert_eq!(Origin::parse(&code).as_ref(), Some(&origin));
+        }
+        assert_eq!(Origin::parse(COMMENT_START), None);
     }
 }

@@ -101,9 +101,7 @@ fn build_and_exec(root: &Path, name: &str, building: &str) -> Result<Exit> {
     let built = output.packages.remove(name).unwrap_or_default();
     let Some(program) = built.program("bin", name).filter(|_| output.succeeded) else {
         output.packages.insert(name.to_owned(), built);
-        return Err(Error::DoesNotBuild {
-            messages: output.complaints(),
-        });
+        return Err(Error::DoesNotBuild(output.complaints()));
     };
     exec_program(&program, name)
 }

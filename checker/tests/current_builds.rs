@@ -264,7 +264,7 @@ fn a_linked_program_uses_the_code_and_the_adapter_on_disk() {
     for (answer, adapted) in [(1, 1), (2, 1), (2, 2)] {
         restore(&scratch, CODE, &code(answer));
         restore(&scratch, "adapter", &adapted.to_string());
-        let Built::Ready(program) = program.build(&course, false).unwrap() else {
+        let Built::Ready(program) = program.build(&course, None, false).unwrap() else {
             panic!("it does not compile");
         };
         let printed = Command::new(program).output().unwrap().stdout;

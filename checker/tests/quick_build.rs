@@ -8,7 +8,7 @@ use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use runner::grading::{self, Build, Settings, UNOPTIMIZED_SIMULATOR, cancellable};
+use runner::grading::{self, Build, Options, UNOPTIMIZED_SIMULATOR, cancellable};
 use runner::processes::block_on;
 use rustix::process::{Pid, test_kill_process};
 use testkit::{Scratch, Tmux};
@@ -227,13 +227,13 @@ fn a_timeout_of_the_quick_build_is_reported_but_is_not_a_verdict() {
 #[ignore = "slow: builds the simulator again"]
 fn both_builds_give_the_same_verdicts_and_stories() {
     let course = course::read(&testkit::root()).unwrap();
-    let settings = Settings::new(&course.grading);
+    let options = Options::new(&course.grading);
 
     // These start with code that passes some scenarios and fails others.
     for id in ["ask-again", "outbox", "cancelled-charge"] {
         let exercise = course::select(&course, id).unwrap();
-        let [quick, optimized] = [&UNOPTIMIZED_SIMULATOR[..], &[]].map(|options| {
-            let build = cancellable::build_with(&course.root, id, options, false, &|_| {});
+        let [quick, optimized] = [&UNOPTIMIZED_SIMULATOR[..], &[]].map(|flags| {
+            let build = cancellable::build_with(&course.root, id, flags, false, &|_| {});
             let Build::Ready { suite } = block_on(build).unwrap().unwrap() else {
                 panic!("{id} does not build");
             };
@@ -241,7 +241,7 @@ fn both_builds_give_the_same_verdicts_and_stories() {
                 &suite,
                 &exercise.folder,
                 &exercise.scenarios,
-                &settings,
+                &options,
                 &|_| {},
             )
             .unwrap()

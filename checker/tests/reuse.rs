@@ -326,8 +326,7 @@ fn the_list_follows_the_book() {
 #[test]
 #[ignore = "slow: builds a course"]
 fn a_pass_without_its_extended_search_is_not_reused_as_a_full_pass() {
-    use runner::grading::process_options::without_extended_search;
-    use runner::grading::{Graded, Outcome, Settings, cancellable};
+    use runner::grading::{Graded, Options, Outcome, grader};
     use runner::processes::block_on;
 
     // The first scenario fails only in its extended search, and the second immediately.
@@ -336,21 +335,23 @@ fn a_pass_without_its_extended_search_is_not_reused_as_a_full_pass() {
     scratch.answer("answer", answer);
     let course = course::read(scratch.root()).unwrap();
     let exercise = course::select(&course, "answer").unwrap();
-    let settings = Settings::new(&course.grading);
-    let first_passes = async |scenarios: usize| {
+    let usual = Options::new(&course.grading);
+    let own_runs_only = Options {
+        skips_extended_search: true,
+        ..usual.clone()
+    };
+    let first_passes = async |scenarios: usize, options: &Options| {
         let (root, scenarios) = (&course.root, &exercise.scenarios[..scenarios]);
-        match cancellable::grade_scenarios(root, exercise, scenarios, None, &settings, &|_| {})
-            .await
-        {
-            Ok(Graded::Ran(results)) => results[0].outcome == Outcome::Passed,
+        match grader::grade_scenarios(root, exercise, scenarios, None, options, &|_| {}).await {
+            Ok(Graded::Ran { results, .. }) => results[0].outcome == Outcome::Passed,
             other => panic!("{other:?}"),
         }
     };
 
-    assert!(block_on(first_passes(2)).unwrap());
-    assert!(!block_on(first_passes(1)).unwrap());
-    assert!(block_on(without_extended_search(first_passes(1))).unwrap());
-    assert!(!block_on(first_passes(1)).unwrap());
+    assert!(block_on(first_passes(2, &usual)).unwrap());
+    assert!(!block_on(first_passes(1, &usual)).unwrap());
+    assert!(block_on(first_passes(1, &own_runs_only)).unwrap());
+    assert!(!block_on(first_passes(1, &usual)).unwrap());
 }
 
 #[test]
@@ -388,27 +389,6 @@ fn a_search_that_was_cut_short_is_reported_with_or_without_a_cache() {
         let report = String::from_utf8(output.stdout).unwrap();
         assert!(report.contains(expected), "{arguments:?}: {report}");
     }
-}
-
-#[test]
-#[ignore = "slow: builds a course"]
-fn a_released_report_has_the_notes_of_a_released_grading() {
-    use checker::report::{self, Next, Report};
-    use runner::grading::{self, Settings};
-
-    let scratch = Scratch::new(60);
-    scratch.answer("answer", "1004");
-    let course = course::read(scratch.root()).unwrap();
-    let exercise = course::select(&course, "answer").unwrap();
-    let settings = Settings::new(&course.grading);
-    let text = report::text(&Report {
-        root: &course.root,
-        exercise,
-        graded: &grading::grade(&course.root, exercise, &settings, &|_| {}).unwrap(),
-        edition: course.edition,
-        next: Next::Done,
-    });
-    assert!(text.contains("cut short"), "{text}");
 }
 
 #[test]

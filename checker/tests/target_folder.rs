@@ -58,9 +58,9 @@ fn sabotage_shares_the_builds_and_the_settings() {
     let course = course::read(scratch.root()).unwrap();
     let victim =
         checker::sabotage::Victim::new(&course, course::select(&course, "answer").unwrap());
-    let settings = runner::grading::Settings::new(&course.grading);
-    let graded = victim.unwrap().grade(&settings, &|_| {}).unwrap();
-    assert!(matches!(graded, runner::grading::Graded::Ran(_)));
+    let options = runner::grading::Options::new(&course.grading);
+    let graded = victim.unwrap().grade(&options, &|_| {}).unwrap();
+    assert!(matches!(graded, runner::grading::Graded::Ran { .. }));
     assert_shared(&scratch, &outside);
 }
 
@@ -77,7 +77,7 @@ fn a_linked_program_shares_the_builds_and_the_settings() {
         exercise: course::select(&course, "answer").unwrap(),
         main: "fn main() {}\n",
     };
-    let built = program.build(&course, false).unwrap();
+    let built = program.build(&course, None, false).unwrap();
     assert!(matches!(built, Built::Ready(_)), "{built:?}");
     assert_shared(&scratch, &outside);
 }

@@ -9,7 +9,6 @@ mod git;
 mod ids;
 mod milestones;
 pub mod record;
-mod released;
 pub mod rename;
 pub mod scaffold;
 pub mod schema;

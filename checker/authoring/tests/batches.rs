@@ -5,7 +5,7 @@
 use std::fs;
 use std::time::Duration;
 
-use authoring::variants::{self, Kind, Sharing, Variant, side_by_side};
+use authoring::variants::{self, Kind, Sharing, Variant};
 use authoring::verify;
 use course::model::Course;
 use runner::grading::outcome::Crash;
@@ -44,7 +44,7 @@ fn course() -> Course {
 fn compared(course: &Course, variants: &[Variant]) -> Vec<Vec<ScenarioResult>> {
     let [batched, separately] = [Sharing::Batched, Sharing::Separately].map(|sharing| {
         let built = variants::build(course, variants.to_vec(), sharing).unwrap();
-        side_by_side(&built, |built| built.as_ref().ok().unwrap().results()).unwrap()
+        runner::pool::map(&built, |built| built.as_ref().ok().unwrap().results()).unwrap()
     });
     for ((variant, batched), separately) in variants.iter().zip(&batched).zip(&separately) {
         assert_eq!(batched, separately, "{}", variant.package);

@@ -82,13 +82,9 @@ pub struct Deadline {
 
 impl Deadline {
     /// Whether an attempt is late, if that is known. Canvas gives no time, so its word holds unless there is an extension.
-    pub fn is_late(&self, sender: &Sender) -> Option<bool> {
-        self.is_late_at(sender, None)
-    }
-
-    /// Like [`Deadline::is_late`], for a sender whose time has this offset from UTC. Unless both times have a zone, they are
-    /// compared as they are written.
-    pub(crate) fn is_late_at(&self, sender: &Sender, utc_offset: Option<&str>) -> Option<bool> {
+    /// `utc_offset` is that of the sender's time. Unless both times have a zone, they are compared
+    /// as they are written.
+    pub fn is_late(&self, sender: &Sender, utc_offset: Option<&str>) -> Option<bool> {
         match sender.time().zip(self.moment()) {
             Some((time, due)) => Some(Moment::stamp(time, utc_offset).compare(&due).is_gt()),
             None => sender.late.filter(|_| !self.is_extended),
@@ -97,7 +93,7 @@ impl Deadline {
 
     /// Whether the attempt of a result is late, if that is known.
     pub(crate) fn is_result_late(&self, line: &Line) -> Option<bool> {
-        self.is_late_at(line.sender.as_ref()?, line.utc_offset())
+        self.is_late(line.sender.as_ref()?, line.utc_offset())
     }
 
     /// Whether both have a time, and this one is earlier.

@@ -11,14 +11,10 @@ use serde::{Deserialize, Serialize};
 
 pub use crate::confine::Level;
 use crate::identity::Identity;
-use crate::sender::sender_of;
+use crate::sender::{Sender, sender_of};
 pub use crate::starting_point::StartingPoint;
 use crate::time::Moment;
 use runner::grading::outcome::Kind;
-
-// Released paths.
-#[doc(hidden)]
-pub use crate::sender::{Platform, Sender};
 
 /// The format of [`Line`]. It increases when something is renamed, removed or gets another meaning, but not when a
 /// field is added.
@@ -66,7 +62,6 @@ pub struct Line {
 /// Where a result comes from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Origin {
     /// The name for the exercises that were graded together.
     #[serde(skip_serializing_if = "String::is_empty")]

@@ -12,10 +12,6 @@ use super::write::GRADES;
 use crate::register::{Claim, Register};
 use course::error::{Error, Result};
 
-// Released paths.
-#[doc(hidden)]
-pub use crate::gradebook::read_lines as parse;
-
 /// Reads and merges the lines of all `parts`, each of which is a file of lines or a folder that contains one. Of two files
 /// of one student, the later attempt counts, or else the one in the later part. Otherwise, the order does not matter.
 ///

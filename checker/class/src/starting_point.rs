@@ -7,7 +7,6 @@ use crate::sanitize::name;
 /// The design of the course that a project's program started from. It never affects points.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct StartingPoint {
     /// The design's name, as `solution --adopt` takes it.
     pub design: String,

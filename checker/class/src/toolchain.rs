@@ -18,7 +18,7 @@ use checker::program::meanwhile;
 use checker::report::Bar;
 use course::diagnostics::problem::Problem;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
-use course::error::{Error, Result};
+use course::error::{BuildErrors, Error, Result};
 use course::model::{Course, Exercise};
 use course::rust_source::modules;
 use course::rust_source::suite::without_test_attributes;
@@ -120,14 +120,13 @@ impl Toolchain {
             }
         }
         let blame = |error| match error {
-            Error::DoesNotBuild { messages } if machine::is_blamed(&messages) => {
+            Error::DoesNotBuild(BuildErrors { messages, .. }) if machine::is_blamed(&messages) => {
                 machine::fault("build the course's libraries", &messages)
             }
             error => error,
         };
         if !output.succeeded {
-            let messages = output.complaints();
-            return Err(blame(Error::DoesNotBuild { messages }));
+            return Err(blame(Error::DoesNotBuild(output.complaints())));
         }
         let mut platform = BuildTarget::of(course, workspace).map_err(blame)?;
         // A confined compiler has another `PATH`.

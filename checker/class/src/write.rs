@@ -16,12 +16,7 @@ pub use crate::grades_file::GRADES;
 ///
 /// # Errors
 /// I/O errors, or if the stored roster is damaged.
-pub fn write(lines: &[Line], about: &About, folder: &Path) -> Result<Option<PathBuf>> {
-    write_with(lines, about, Unassigned::default(), folder)
-}
-
-/// Like [`write()`], and shows the work that counts for no student in the instructor's reports.
-pub(crate) fn write_with(
+pub fn write(
     lines: &[Line],
     about: &About,
     unassigned: Unassigned<'_>,
@@ -39,15 +34,15 @@ pub(crate) fn write_with(
     put(&folder.join("grades.csv"), &grades)?;
     put(
         &folder.join("submissions.csv"),
-        &report::submissions_with(lines, about, unassigned),
+        &report::submissions(lines, about, unassigned),
     )?;
     put(
         &folder.join("junit.xml"),
-        &report::junit_with(lines, about, unassigned),
+        &report::junit(lines, about, unassigned),
     )?;
     put(
         &folder.join("class.html"),
-        &report::html_with(lines, about, unassigned),
+        &report::html(lines, about, unassigned),
     )?;
     let own = |(student, lines)| {
         (
@@ -87,10 +82,22 @@ mod tests {
     fn only_results_that_belong_to_no_student_are_removed() {
         let folder = tempfile::tempdir().unwrap();
         let feedback = folder.path().join("gradescope");
-        write(&[line("ada", 1), line("bo", 2)], &about(), folder.path()).unwrap();
+        write(
+            &[line("ada", 1), line("bo", 2)],
+            &about(),
+            Unassigned::default(),
+            folder.path(),
+        )
+        .unwrap();
         fs::write(feedback.join("notes.txt"), "the instructor's").unwrap();
         fs::write(feedback.join(".faultline-killed.tmp"), "half").unwrap();
-        write(&[line("ada", 1)], &about(), folder.path()).unwrap();
+        write(
+            &[line("ada", 1)],
+            &about(),
+            Unassigned::default(),
+            folder.path(),
+        )
+        .unwrap();
         let entries = fs::read_dir(feedback).unwrap();
         let mut names: Vec<_> = entries.map(|entry| entry.unwrap().file_name()).collect();
         names.sort();
@@ -102,7 +109,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         fs::create_dir(folder.path().join("roster.json")).unwrap();
         let lines = [line("ada", 1)];
-        assert!(write(&lines, &about(), folder.path()).is_err());
+        assert!(write(&lines, &about(), Unassigned::default(), folder.path()).is_err());
         let stored = fs::read_to_string(folder.path().join(GRADES)).unwrap();
         assert_eq!(stored, as_text(&lines[0]));
     }

@@ -9,7 +9,7 @@ use std::fs;
 use std::process::Command;
 
 use assert_cmd::cargo::cargo_bin;
-use authoring::variants::{self, Kind, Sharing, Variant, side_by_side};
+use authoring::variants::{self, Kind, Sharing, Variant};
 use authoring::verify;
 use class::judge::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use class::line::{Finding, Line};
@@ -58,7 +58,7 @@ fn a_class_gets_the_verdicts_that_learners_get() {
 
 fn at_home(course: &Course, variants: &[Variant]) -> Vec<Vec<ScenarioResult>> {
     let built = variants::build(course, variants.to_vec(), Sharing::Separately).unwrap();
-    let ran = side_by_side(&built, |built| {
+    let ran = runner::pool::map(&built, |built| {
         let program = built.as_ref().ok().unwrap();
         let runs = program.usual(&program.variant.exercise.scenarios)?;
         Ok(runs.into_iter().map(|run| run.result).collect())

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use checker::cli::RosterArgs;
 use class::line::{Basis, Finding, LINE_FORMAT, Level, Line};
-use class::report::{About, Asked};
-use class::roster::{Results, Roster};
+use class::report::{About, Asked, Unassigned};
+use class::roster::{Doubts, Results, Roster};
 use class::sender::{Platform, Sender};
 use course::model::{Exercise, Kind};
 use tempfile::TempDir;
@@ -89,7 +89,9 @@ impl Term {
             decisions: &Default::default(),
             students: None,
         };
-        roster.fill(results, self.folder.path(), &mut out).unwrap();
+        roster
+            .fill(&Doubts::new(), &[], results, self.folder.path(), &mut out)
+            .unwrap();
         let out = String::from_utf8(out).unwrap();
         let mut below_the_path = out
             .lines()
@@ -125,7 +127,7 @@ impl Term {
             absent: Vec::new(),
             decisions: Default::default(),
         };
-        class::write::write(lines, &about, self.folder.path())?;
+        class::write::write(lines, &about, Unassigned::default(), self.folder.path())?;
         Ok(self
             .file("grades.csv")
             .lines()

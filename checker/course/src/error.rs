@@ -5,9 +5,6 @@ use std::io;
 
 use crate::diagnostics::problem::Problem;
 use crate::exit::Exit;
-use crate::released::has_manifest_advice;
-#[doc(hidden)]
-pub use crate::released::{MANIFEST_HEADING, with_manifest_advice};
 
 /// A result whose error stops a command.
 pub type Result<T, E = Error> = std::result::Result<T, E>;
@@ -29,14 +26,45 @@ pub enum Error {
         advice: String,
     },
     /// Something other than the learner's code does not build.
-    DoesNotBuild {
-        /// The messages of cargo or the compiler.
-        messages: String,
-    },
+    DoesNotBuild(BuildErrors),
     /// The reader pressed Ctrl-C.
     Interrupted,
     /// The output could not be written.
     Output(io::Error),
+}
+
+/// Why something other than the learner's code does not build.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct BuildErrors {
+    /// The messages of cargo or the compiler.
+    pub messages: String,
+    /// The manifests of exercises at which cargo has stopped, relative to the course.
+    pub manifests: Vec<String>,
+}
+
+impl From<String> for BuildErrors {
+    fn from(messages: String) -> BuildErrors {
+        BuildErrors {
+            messages,
+            manifests: Vec::new(),
+        }
+    }
+}
+
+/// The messages, followed by the advice to check the manifests.
+impl fmt::Display for BuildErrors {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.manifests.is_empty() {
+            return f.write_str(&self.messages);
+        }
+
+        writeln!(f, "{}\n", self.messages.trim_end())?;
+        writeln!(f, "Cargo cannot load the crates that are listed in")?;
+        for manifest in &self.manifests {
+            writeln!(f, "  {manifest}")?;
+        }
+        writeln!(f, "{MANIFEST_ADVICE}")
+    }
 }
 
 impl Error {
@@ -53,7 +81,7 @@ impl Error {
     pub fn exit(&self) -> Exit {
         match self {
             Error::Usage(_) => Exit::Usage,
-            Error::Problems(_) | Error::DoesNotBuild { .. } => Exit::CourseBroken,
+            Error::Problems(_) | Error::DoesNotBuild(_) => Exit::CourseBroken,
             Error::System { .. } | Error::Interrupted | Error::Output(_) => Exit::NoVerdict,
         }
     }
@@ -64,7 +92,6 @@ impl Error {
     }
 
     /// The text to quote in another message. A usage error does not begin with `error:` here.
-    #[doc(hidden)]
     pub fn into_reason(self) -> String {
         match self {
             Error::Usage(text) => text,
@@ -84,12 +111,13 @@ impl Error {
             } => {
                 format!("error: could not {doing}: {source}\n{advice}")
             }
-            Error::DoesNotBuild { messages } if has_manifest_advice(messages) => {
-                messages.trim_end().to_owned()
+            // Readers may add crates to an exercise, so they need not undo changes to its manifest.
+            Error::DoesNotBuild(errors) if !errors.manifests.is_empty() => {
+                errors.to_string().trim_end().to_owned()
             }
-            Error::DoesNotBuild { messages } => {
+            Error::DoesNotBuild(errors) => {
                 // The compiler's messages already begin with `error`.
-                format!("{}\n\n{DOES_NOT_BUILD}", messages.trim_end())
+                format!("{}\n\n{DOES_NOT_BUILD}", errors.messages.trim_end())
             }
             Error::Interrupted => format!("error: {INTERRUPTED}"),
             Error::Output(error) => format!(
@@ -136,10 +164,9 @@ impl std::error::Error for Error {
     fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
         match self {
             Error::System { source, .. } | Error::Output(source) => Some(source),
-            Error::Usage(_)
-            | Error::Problems(_)
-            | Error::DoesNotBuild { .. }
-            | Error::Interrupted => None,
+            Error::Usage(_) | Error::Problems(_) | Error::DoesNotBuild(_) | Error::Interrupted => {
+                None
+            }
         }
     }
 }
@@ -167,6 +194,10 @@ const DOES_NOT_BUILD: &str = "\
 This is not your code's fault: the course or one of its dependencies does not
 build. If something has to be downloaded, check the network. Otherwise, undo
 your changes outside `exercises/*/*/src/lib.rs`.";
+
+const MANIFEST_ADVICE: &str = "\
+Check the syntax there, and each crate's name, version, features and path.
+If a crate has to be downloaded, check the network, too.";
 
 const INTERRUPTED: &str = "\
 interrupted; all processes were stopped

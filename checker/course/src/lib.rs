@@ -12,31 +12,13 @@ pub mod inlined;
 pub mod leftovers;
 pub mod manifest;
 pub mod model;
-#[doc(hidden)]
 pub mod paths;
 pub mod project;
 pub mod quiz;
 pub mod recordings;
-mod released;
 pub mod rust_source;
 mod select;
 
 pub use manifest::read::{edition, read, read_exercise};
 pub use manifest::root::{COURSE_FILE, find_root};
 pub use select::{Either, find, select, select_chapter, select_either, select_scenario};
-
-// Released paths of items that have moved.
-#[doc(hidden)]
-pub use {
-    diagnostics::{problem, source},
-    manifest::{exercise, form, id, releases, route, table, unique},
-    quiz::hunt,
-    recordings::{plan, record},
-    rust_source::{lexer, markers, modules, suite},
-    story::{text, timeline, words},
-};
-#[doc(hidden)]
-pub mod picture {
-    pub use story::picture::*;
-    pub use story::{can_be_drawn, escape};
-}

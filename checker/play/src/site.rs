@@ -1,5 +1,6 @@
 //! The page, and the answers to its requests.
 
+use std::fmt::Display;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
@@ -94,11 +95,8 @@ impl Site<'_> {
         let Exercise { id, scenarios, .. } = self.exercise;
         match suite::build(self.root, id, self.own_test.as_ref(), false, &|_| {}).await {
             Ok(Build::Ready { suite }) => self.suite = suite,
-            Ok(Build::DoesNotCompile { messages } | Build::Broken { messages }) => {
-                return Err(io::Error::other(
-                    messages + "Fix these errors, then reload this page.",
-                ));
-            }
+            Ok(Build::DoesNotCompile(errors)) => return Err(fix_and_reload(errors)),
+            Ok(Build::Broken(errors)) => return Err(fix_and_reload(errors)),
             Err(error) => return Err(io::Error::other(error.to_string())),
         }
         let scenarios = scenarios.iter().map(|scenario| {
@@ -168,4 +166,8 @@ fn new_plan(folder: &Path, test: &str) -> io::Result<(String, File)> {
             file => return Ok((name, file?)),
         }
     }
+}
+
+fn fix_and_reload(errors: impl Display) -> io::Error {
+    io::Error::other(format!("{errors}Fix these errors, then reload this page."))
 }

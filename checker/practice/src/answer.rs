@@ -6,7 +6,6 @@ use crate::words::{joined, listed};
 
 /// The right answer, in the form that the problem asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Answer {
     /// A whole number.
     Number(usize),

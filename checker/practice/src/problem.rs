@@ -6,7 +6,6 @@ use crate::random::Random;
 
 /// A kind of problem: one question, asked with different values.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Kind {
     /// Its name in commands and in the progress file. The values of its problems depend on it, too.
     pub id: &'static str,
@@ -24,7 +23,6 @@ pub struct Kind {
 
 /// A problem with its values. Its texts are Markdown, as in a quiz.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Problem {
     /// The rules, the values and the question.
     pub statement: String,

@@ -27,14 +27,12 @@ const VOLATILE: [&str; 4] = [
 #[derive(Clone, Debug)]
 pub struct Key {
     hasher: Fnv,
-    latest_change: SystemTime,
 }
 
 impl Default for Key {
     fn default() -> Key {
         Key {
             hasher: Fnv::default(),
-            latest_change: SystemTime::UNIX_EPOCH,
         }
     }
 }
@@ -50,9 +48,7 @@ impl Key {
     pub fn file(&mut self, path: &Path) -> &mut Key {
         path.as_os_str().hash(&mut self.hasher);
         if let Ok(metadata) = fs::metadata(path) {
-            let changed = changed(&metadata);
-            (metadata.len(), changed).hash(&mut self.hasher);
-            self.latest_change = self.latest_change.max(changed);
+            (metadata.len(), changed(&metadata)).hash(&mut self.hasher);
         }
         self
     }
@@ -91,11 +87,6 @@ impl Key {
         }
         self.hasher.write_u64(sum);
         self
-    }
-
-    /// Whether all its files were last changed before this time.
-    pub fn predates(&self, time: SystemTime) -> bool {
-        self.latest_change < time
     }
 
     /// The hash.

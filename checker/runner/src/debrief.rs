@@ -12,7 +12,7 @@ use course::recordings::debrief::Figure;
 
 use crate::grading::cancellable::build_with;
 use crate::grading::grader::run_own;
-use crate::grading::{self, Build, Event, Options, Outcome, ScenarioResult, Settings};
+use crate::grading::{self, Build, Event, Options, Outcome, ScenarioResult};
 use crate::processes::block_on;
 use crate::scratch::{Package, Workspace};
 
@@ -47,9 +47,9 @@ pub fn build(
         &exercise.folder.join(SUITE),
         library.as_deref(),
     )?;
-    let options = workspace.options();
-    let options = Vec::from_iter(options.iter().map(String::as_str));
-    block_on(build_with(&course.root, &name, &options, color, on_event))?
+    let flags = workspace.options();
+    let flags = Vec::from_iter(flags.iter().map(String::as_str));
+    block_on(build_with(&course.root, &name, &flags, color, on_event))?
 }
 
 /// A what-if as a scenario without points.
@@ -77,22 +77,22 @@ pub fn needs_assumption(outcome: &Outcome) -> bool {
 pub struct Suite<'e> {
     exercise: &'e Exercise,
     program: PathBuf,
-    settings: Settings,
+    options: Options,
 }
 
 impl<'e> Suite<'e> {
     /// The suite in this program.
     pub fn new(course: &Course, exercise: &'e Exercise, program: PathBuf) -> Suite<'e> {
         // With other seeds, the results could not be compared with the recorded ones.
-        let settings = Settings {
+        let options = Options {
             seeds: None,
             secret: None,
-            ..Settings::new(&course.grading)
+            ..Options::new(&course.grading)
         };
         Suite {
             exercise,
             program,
-            settings,
+            options,
         }
     }
 
@@ -129,7 +129,7 @@ impl<'e> Suite<'e> {
     }
 
     async fn run(&self, scenario: Scenario, costs: Option<PathBuf>) -> ScenarioResult {
-        let mut options = Options::new(self.settings.clone());
+        let mut options = self.options.clone();
         options.costs = costs;
         let scenarios = slice::from_ref(&scenario);
         // No pass depends on these scenarios, so they are not worth an extended search.

@@ -142,8 +142,6 @@ impl Client {
         self.0.get_mut().write_all(&encode(words))?;
         match self.line()? {
             line if line.starts_with('$') && line != "$-1" => self.line(),
-            // Released callers expect the bare word.
-            line if line == "+PONG" => Ok("PONG".to_owned()),
             line => Ok(line),
         }
     }

@@ -72,8 +72,8 @@ pub fn build(program: &Path, root: &Path, into: &Path) -> Result<()> {
         .arg(into)
         .current_dir(root);
     preprocessor::substitute(&mut build, root);
-    run(build, "mdBook")?.map_err(|said| Error::DoesNotBuild {
-        messages: format!("error: the book does not build; mdBook said:\n{said}"),
+    run(build, "mdBook")?.map_err(|said| {
+        Error::DoesNotBuild(format!("error: the book does not build; mdBook said:\n{said}").into())
     })
 }
 

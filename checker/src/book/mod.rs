@@ -10,7 +10,6 @@ mod site;
 mod text;
 
 pub(crate) use neighbors::Neighbors;
-#[doc(hidden)]
 pub use preprocessor::preprocess_if_asked;
 pub(crate) use text::{LoadedPage, TextPage};
 
@@ -34,16 +33,7 @@ const FOLDER: &str = "target/book/served";
 ///
 /// # Errors
 /// If the book cannot be built or served.
-pub fn show(course: &Course, exercise: &Exercise) -> Result<String> {
-    show_at(course, exercise, None)
-}
-
-/// Like [`show`], at the top of the page or at an anchor.
-pub(crate) fn show_at(
-    course: &Course,
-    exercise: &Exercise,
-    anchor: Option<&str>,
-) -> Result<String> {
+pub fn show(course: &Course, exercise: &Exercise, anchor: Option<&str>) -> Result<String> {
     Ok(Book::serve(course, None)?.visit_at(Page::Exercise(exercise), anchor, true))
 }
 

@@ -15,7 +15,6 @@ pub fn flags<T: Args>() -> Vec<Arg> {
 
 /// More flags of `run`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct ScenarioArgs {
     /// Run only this scenario or test of your own: its name, or any unique prefix of it; does not affect your points
     #[arg(long, value_name = "NAME", conflicts_with_all = ["all", "deep"])]
@@ -24,7 +23,6 @@ pub struct ScenarioArgs {
 
 /// More flags of `replay`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct DebugArgs {
     /// Start gdb or lldb, stopped at a row of the story
     #[arg(
@@ -42,7 +40,6 @@ pub struct DebugArgs {
 
 /// Which debugger to start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-#[non_exhaustive]
 pub enum DebuggerName {
     /// The first choice on Linux
     Gdb,
@@ -54,7 +51,6 @@ pub enum DebuggerName {
 
 /// More flags of `solution`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct DiffArgs {
     /// Show only how the solution differs from your code
     #[arg(long)]
@@ -63,7 +59,6 @@ pub struct DiffArgs {
 
 /// The flags of `solution` that replace a project's program.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct AdoptArgs {
     /// In a project: back up your program, and replace it with this design for the milestone [default: list the designs]
     #[arg(
@@ -88,7 +83,6 @@ pub struct AdoptArgs {
 
 /// More arguments of `reset`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct FileArgs {
     /// Restore only these files that came with the exercise, such as `src/api.rs`, and leave your code alone
     #[arg(value_name = "FILE", index = 2)]
@@ -97,7 +91,6 @@ pub struct FileArgs {
 
 /// More flags of `submit`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct RepositoryArgs {
     /// Write your project to this new folder instead, as a standalone repository with its test results; covers the milestones up to the named one, or the last that you passed
     #[arg(long, value_name = "FOLDER", conflicts_with = "out")]
@@ -106,7 +99,6 @@ pub struct RepositoryArgs {
 
 /// More flags of `quiz`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct MissedArgs {
     /// Ask only the questions that you got wrong last time
     #[arg(long, conflicts_with_all = ["review", "again", "export", "lint"])]
@@ -115,7 +107,6 @@ pub struct MissedArgs {
 
 /// The arguments of `quiz` for generated problems.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct PracticeArgs {
     /// With --practice or --export exam: more chapters, or kinds of problems such as `paxos`, which can also come first; each mention of a kind adds a problem
     #[arg(value_name = "MORE", index = 2)]
@@ -127,7 +118,6 @@ pub struct PracticeArgs {
 
 /// More flags of `book`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct TextArgs {
     /// Print the page as text, without its spoilers; this needs no mdBook
     #[arg(long, conflicts_with_all = ["port", "no_open"])]
@@ -136,7 +126,6 @@ pub struct TextArgs {
 
 /// More flags of `debrief`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct ExperimentArgs {
     /// Compare the messages, syncs and latency of your design with those of others
     #[arg(long)]
@@ -148,7 +137,6 @@ pub struct ExperimentArgs {
 
 /// More flags of `new`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct ProjectArgs {
     /// Add the next milestone to this project; the new exercise's own id starts a project
     #[arg(long, value_name = "FIRST_MILESTONE")]
@@ -157,7 +145,6 @@ pub struct ProjectArgs {
 
 /// More flags of `export`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct SelectionArgs {
     /// Store this selection in `export.toml`, for later exports that select nothing
     #[arg(long)]
@@ -172,7 +159,6 @@ pub struct SelectionArgs {
 
 /// More flags of `grade`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct AssessmentArgs {
     /// Award at most this share of the points to code that breaks a safety promise; kept for these exercises [default: as before, at first 100]
     #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(..=100))]
@@ -184,7 +170,6 @@ pub struct AssessmentArgs {
 
 /// More flags of `live`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct DataArgs {
     /// Keep the data in this folder [default: every run starts empty]
     #[arg(long, value_name = "FOLDER", conflicts_with_all = ["storm", "replay"])]

@@ -268,7 +268,6 @@ pub struct VerifyArgs {
 
 /// A part of the checks of `verify`. Together, the parts are all of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-#[non_exhaustive]
 pub enum VerifyPart {
     /// Manifests, pages, quizzes and leaked solutions; builds nothing
     Files,

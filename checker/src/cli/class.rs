@@ -107,7 +107,6 @@ pub struct GradeArgs {
 
 /// Which of a student's attempts counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-#[non_exhaustive]
 pub enum Count {
     /// The last one, even if it is late
     Latest,
@@ -199,7 +198,6 @@ pub enum GradeCommand {
 
 /// `grade decide`.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
-#[non_exhaustive]
 pub struct DecideArgs {
     /// A student's row, id, address or name [default: nobody; only apply your edits of `decisions.csv`]
     #[arg(value_name = "STUDENT", requires = "decision")]

@@ -4,6 +4,7 @@ mod added;
 mod authoring;
 mod book;
 mod class;
+mod flags;
 mod help;
 mod level;
 mod name;
@@ -17,8 +18,6 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-#[doc(hidden)]
-pub use crate::released::flags::added_flags;
 pub use added::{
     AdoptArgs, AssessmentArgs, DataArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs,
     FileArgs, MissedArgs, PracticeArgs, ProjectArgs, RepositoryArgs, ScenarioArgs, SelectionArgs,
@@ -34,6 +33,7 @@ pub use class::{
     AuditArgs, ClassCommand, Count, DecideArgs, GradeArgs, GradeCommand, MergeArgs, Shard,
     SubmitArgs,
 };
+pub use flags::added_flags;
 pub use level::Level;
 pub use name::{Name, parse};
 pub use play::{PlayArgs, PlayCommand};

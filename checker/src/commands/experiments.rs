@@ -66,16 +66,16 @@ pub fn experiment(
     let report = Report {
         root: &course.root,
         exercise,
-        graded: &Graded::Ran(Vec::new()),
+        graded: &Graded::ran(Vec::new()),
         edition: course.edition,
         next: Next::Elsewhere,
     };
     let suite = match build(course, exercise, color)? {
         Build::Ready { suite } => Suite::new(course, exercise, suite),
-        Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
-        Build::DoesNotCompile { messages } => {
-            let messages = with_required_edits(&course.root, exercise, messages);
-            write!(desk.out, "{}", report::does_not_compile(&report, &messages))?;
+        Build::Broken(errors) => return Err(Error::DoesNotBuild(errors)),
+        Build::DoesNotCompile(errors) => {
+            let errors = with_required_edits(&course.root, exercise, errors);
+            write!(desk.out, "{}", report::does_not_compile(&report, &errors))?;
             return Ok(Exit::DoesNotCompile);
         }
     };
@@ -203,7 +203,7 @@ impl Session<'_, '_> {
             Outcome::Broken(story) => report::layout::field("Reason", &story.broken),
             _ => report::in_full(&self.report, &result),
         })?;
-        Ok(grading::exit(&Graded::Ran(vec![result])))
+        Ok(grading::exit(&Graded::ran(vec![result])))
     }
 
     /// Gives a person time to read. `false` if they quit.

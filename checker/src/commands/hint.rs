@@ -41,7 +41,7 @@ pub fn hint(course: &Course, args: &HintArgs, out: &mut dyn Write) -> Result<Exi
 /// If progress cannot be read or written.
 pub fn open_hint(course: &Course, exercise: &Exercise, next: &str) -> Result<String> {
     let before = progress::read(&course.root)?.record(&exercise.id).hints as usize;
-    let (_, open) = progress::update_full(&course.root, |progress| {
+    let (_, open) = progress::update(&course.root, |progress| {
         let step = progress.milestones.get(&exercise.id).and_then(|it| it.step);
         if let Some(earlier) = step.and_then(|step| hints_before(exercise, step)) {
             let record = progress.exercises.entry(exercise.id.clone()).or_default();

@@ -86,6 +86,7 @@ fn ask_about(course: &Course, exercise: &Exercise, cases: &[Case], desk: &mut De
     };
     ask(
         &questions,
+        &|_| None,
         Day::today()?.number(),
         desk,
         Some(&abridge),

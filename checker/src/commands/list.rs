@@ -32,11 +32,10 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     let progress = match &args.route {
         Some(name) => {
             let route = route_named(course, name)?;
-            progress::update_full(&course.root, |progress| {
+            progress::update(&course.root, |progress| {
                 progress.change_route(course, route)
             })?
             .0
-            .basic
         }
         None => progress::read(&course.root)?,
     };
@@ -115,7 +114,7 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
 
 /// Says which programs and which passes build on one of the course's designs.
 fn origin_notes(course: &Course) -> Result<Vec<String>> {
-    let progress = progress::read_full(&course.root)?;
+    let progress = progress::read(&course.root)?;
     let (mut notes, mut passes) = (Vec::new(), Vec::new());
     for exercise in course.exercises() {
         let id = exercise.id.as_str();

@@ -38,7 +38,7 @@ pub fn live(course: &Course, args: &LiveArgs, color: Color) -> Result<Exit> {
         exercise,
         main: &main,
     };
-    program.enter_with(course, file.as_deref(), color)
+    program.enter(course, file.as_deref(), color)
 }
 
 fn not_live(course: &Course, exercise: &Exercise) -> String {

@@ -7,14 +7,14 @@ use colored::Colorize;
 
 use crate::cli::QuizArgs;
 use crate::progress::{self, Day, Progress};
-use crate::quiz::ask::{Desk, Outcome, ROUND, Reader, ask_with_notes, width};
+use crate::quiz::ask::{Desk, Outcome, ROUND, Reader, ask, width};
 use crate::quiz::chapter::Quizzes;
 use crate::quiz::lint::lint;
 use crate::quiz::select::{Asked, Wanted, comes_back, due, select, sort_by_lesson};
 use crate::quiz::step::{self, Step};
 use crate::quiz::summary::{Closing, words};
 use crate::quiz::{
-    anki, results, route,
+    results, route,
     schedule::{self, Verdict},
 };
 use crate::terminal::markdown;
@@ -23,6 +23,7 @@ use course::diagnostics::problem::did_you_mean;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Chapter, Course};
+use course::quiz::anki;
 use course::quiz::model::file;
 use course::quiz::{Loaded, Question, Quiz, load, unsupported_markup};
 use runner::files;
@@ -206,7 +207,7 @@ fn sit(
         sort_by_lesson(&mut questions, &lessons);
     }
     if only_missed {
-        let progress = progress::read_full(&course.root)?;
+        let progress = progress::read(&course.root)?;
         questions.retain(|it| results::was_right(it.question, &progress) == Some(false));
         if questions.is_empty() {
             say(
@@ -331,7 +332,7 @@ impl Sitting<'_> {
             width,
         };
         let mut save = |question: &Question, verdict| {
-            progress::update_full(&course.root, |progress| {
+            progress::update(&course.root, |progress| {
                 let card = progress.quiz.entry(question.id.clone()).or_default();
                 schedule::answered(question, card, verdict, today);
                 match verdict == Verdict::Right && card.leitner_box == 1 {
@@ -345,7 +346,7 @@ impl Sitting<'_> {
             let page = lessons.page(question).filter(|page| page.is_elective())?;
             Some(format!("**Elective.** From \"{}\".", page.title))
         };
-        let session = ask_with_notes(questions, &note, seed, &mut desk, None, &mut save)?;
+        let session = ask(questions, &note, seed, &mut desk, None, &mut save)?;
 
         let progress = progress::read(&course.root)?;
         let closing = Closing {

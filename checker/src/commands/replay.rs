@@ -12,7 +12,7 @@ use super::{chosen, named, warn};
 use crate::cli::{DebugArgs, ReplayArgs};
 use crate::color::Color;
 use crate::opener::picture;
-use crate::report::{self, Bar, CompilerWarnings, Detail, FullReport, Next, Report};
+use crate::report::{self, Bar, CompilerWarnings, Detail, Next, Report};
 use crate::{debug, progress, shared_crates};
 use course::diagnostics::problem::Problem;
 use course::error::{Error, Result};
@@ -20,8 +20,8 @@ use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::plan;
 use runner::grading::{
-    self, Build, Event, ExerciseResult, Graded, Options, Outcome, OwnTest, ScenarioResult,
-    ScenarioRun, Settings, Steps, assertions, grader,
+    self, Build, CostNotes, Event, Graded, Options, Outcome, OwnTest, ScenarioResult, ScenarioRun,
+    Steps, assertions, grader,
 };
 use runner::interface::with_required_edits;
 use runner::processes::block_on;
@@ -80,7 +80,7 @@ pub fn replay_or_debug(
     let scan = warn(course, exercise);
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
-    let (mut analysis, mut assertion) = (Analysis::default(), None);
+    let mut analysis = Analysis::default();
     let build = match (&ungraded, &own_test) {
         (Some(_), _) => runner::debrief::build(course, exercise, None, color.stdout, &show)?,
         (None, Some(test)) => block_on(test.build(&course.root, &[], color.stdout, &show))??,
@@ -92,13 +92,13 @@ pub fn replay_or_debug(
                 scenarios: runs.len(),
             });
             let mut finished = Vec::new();
-            let settings = Settings {
+            let options = Options {
                 seed: args.seed,
                 keeps_prints: scan.prints,
                 color: color.stdout,
-                ..Settings::new(&course.grading)
+                ..Options::new(&course.grading)
             };
-            let mut options = Options::new(settings).checking_assertions();
+            let mut options = options.checking_assertions();
             for (scenario, plan) in runs.clone() {
                 let scenarios = std::slice::from_ref(scenario);
                 let is_deferred =
@@ -107,14 +107,14 @@ pub fn replay_or_debug(
                     continue;
                 }
 
-                options.settings.plan = plan;
+                options.plan = plan;
                 if is_deferred {
                     shrink_saved_plan(course, exercise, &suite, scenario, &options, &show)?;
                 }
-                options.settings.trace = wanted.trace(scenario);
+                options.trace = wanted.trace(scenario);
                 let again = grader::run_all(&suite, &exercise.folder, scenarios, &options, &show);
                 for mut run in block_on(again)? {
-                    if let Some(file) = args.plan.as_ref().or(options.settings.plan.as_ref())
+                    if let Some(file) = args.plan.as_ref().or(options.plan.as_ref())
                         && let Some(problem) = blame(file, &run.result.outcome)
                     {
                         return Err(problem.into());
@@ -128,7 +128,7 @@ pub fn replay_or_debug(
                 }
             }
 
-            assertion = block_on(assertions::story_beside(
+            let mut assertion = block_on(assertions::story_beside(
                 exercise, &suite, &finished, &options,
             ))?;
             if let Some(story) = &mut assertion {
@@ -145,30 +145,33 @@ pub fn replay_or_debug(
                     &suite,
                     exercise,
                     shown,
-                    &Options::new(Settings::new(&course.grading)),
+                    &Options::new(&course.grading),
                 ))?;
                 grading::draw_analyzed(&course.root, exercise, shown, &analysis);
             }
-            Graded::Ran(results)
+            Graded::Ran {
+                results,
+                cost_notes: CostNotes::default(),
+                assertion: assertion.map(Box::new),
+                deferred: Vec::new(),
+            }
         }
-        Build::DoesNotCompile { messages } => Graded::DoesNotCompile {
-            messages: with_required_edits(&course.root, exercise, messages),
-        },
-        Build::Broken { messages } => {
-            return Err(Error::DoesNotBuild { messages });
+        Build::DoesNotCompile(errors) => {
+            Graded::DoesNotCompile(with_required_edits(&course.root, exercise, errors))
+        }
+        Build::Broken(errors) => {
+            return Err(Error::DoesNotBuild(errors));
         }
     };
     drop(bar);
     if let Some(test) = &own_test {
         test.expect_verdict(&graded)?;
     }
-    let mut result = ExerciseResult::from(graded);
-    result.assertion = assertion;
-    let shown = match &result.graded {
-        Graded::Ran(results) => grading::primary_failure(exercise, results)
-            .or(result.assertion.as_ref())
+    let shown = match &graded {
+        Graded::Ran { results, .. } => grading::primary_failure(exercise, results)
+            .or(graded.assertion())
             .or(results.first()),
-        Graded::DoesNotCompile { .. } => None,
+        Graded::DoesNotCompile(_) => None,
     };
     if let Some(result) = shown.filter(|_| debugging.debug.is_some()) {
         let plan = runs
@@ -185,7 +188,7 @@ pub fn replay_or_debug(
         };
         return debug::start(&replay, debugging, out);
     }
-    let report = FullReport::new(course, exercise, &result, Next::Done);
+    let report = Report::new(course, exercise, &graded, Next::Done);
     let detail = if args.all {
         Detail::All
     } else {
@@ -198,7 +201,7 @@ pub fn replay_or_debug(
             report::analyzed_failure(
                 &Report {
                     next: Next::Elsewhere,
-                    ..*report
+                    ..report
                 },
                 shown,
                 detail,
@@ -207,10 +210,10 @@ pub fn replay_or_debug(
             .join("\n")
                 + "\n"
         }
-        None => report::analyzed_replay(&report, detail, &analysis, &warnings),
+        None => report::replay(&report, detail, &analysis, &warnings),
     };
     out.write_all(text.as_bytes())?;
-    if let (Graded::Ran(results), Some(shown)) = (&result.graded, shown) {
+    if let (Graded::Ran { results, .. }, Some(shown)) = (&graded, shown) {
         let scenarios = runs.iter().map(|(scenario, _)| *scenario);
         let others = scenarios.filter(|it| it.test != shown.test && !has_passed(it, results));
         let lines = report::other_failures(exercise, &Vec::from_iter(others));
@@ -219,9 +222,7 @@ pub fn replay_or_debug(
         }
     }
     let is_doubtful = |file: &PathBuf| plan::read(file, "").is_ok_and(|it| plan::is_doubtful(&it));
-    if grading::exit(&result.graded) == Exit::AllPassed
-        && args.plan.as_ref().is_some_and(is_doubtful)
-    {
+    if grading::exit(&graded) == Exit::AllPassed && args.plan.as_ref().is_some_and(is_doubtful) {
         writeln!(out, "\n{PERHAPS_ROUNDED}")?;
     }
     if let Some(shown) = shown.filter(|_| args.open) {
@@ -232,7 +233,7 @@ pub fn replay_or_debug(
         writeln!(out, "\n{told}")?;
         picture::wait_for_browser()?;
     }
-    Ok(grading::exit(&result.graded))
+    Ok(grading::exit(&graded))
 }
 
 /// A scenario whose story is deferred has no result, and counts as failed.
@@ -252,13 +253,13 @@ fn shrink_saved_plan(
 ) -> Result<()> {
     let (folder, scenarios) = (&exercise.folder, std::slice::from_ref(scenario));
     let mut options = options.clone();
-    options.settings.trace = None;
+    options.trace = None;
     let replayed = block_on(grader::run_own(suite, folder, scenarios, &options, show))?;
     if replayed.iter().all(ScenarioRun::has_passed) {
         return Ok(());
     }
 
-    options.settings.plan = None;
+    options.plan = None;
     let searching = grader::grade_built(&course.root, exercise, suite, scenarios, &options, show);
     block_on(searching).map(drop)
 }

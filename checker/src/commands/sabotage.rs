@@ -12,7 +12,7 @@ use crate::sabotage::{Editor, Prediction, Victim};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
-use runner::grading::{self, Graded, Options, Settings};
+use runner::grading::{self, Graded, Options};
 use story::text::count;
 
 /// Plays rounds until the reader quits.
@@ -27,18 +27,18 @@ pub fn sabotage(
     desk: &mut Desk,
 ) -> Result<Exit> {
     let (exercise, _) = passed(course, args.exercise.as_deref(), "Sabotage")?;
-    let settings = Settings {
+    let options = Options {
         color: color.stdout,
-        ..Settings::new(&course.grading)
+        ..Options::new(&course.grading)
     };
     writeln!(desk.out, "{}", format!("Sabotage · {}", exercise.id).bold())?;
     desk.text(RULES)?;
-    still_passes(course, exercise, &settings)?;
+    still_passes(course, exercise, &options)?;
     let victim = Victim::new(course, exercise)?;
     let mut game = Game {
         course,
         exercise,
-        settings,
+        options,
         victim,
         desk,
     };
@@ -53,14 +53,13 @@ pub fn sabotage(
 }
 
 /// Without this check, a bug that came after the pass would look like the result of the sabotage.
-fn still_passes(course: &Course, exercise: &Exercise, settings: &Settings) -> Result<()> {
+fn still_passes(course: &Course, exercise: &Exercise, options: &Options) -> Result<()> {
     let bar = Bar::new();
-    let options = Options::new(settings.clone());
-    let result = grading::grade_exercise(&course.root, exercise, &options, &|event| {
+    let result = grading::grade_exercise(&course.root, exercise, options, &|event| {
         bar.take_in(&event)
     })?;
     let id = &exercise.id;
-    match grading::exit(&result.graded) {
+    match grading::exit(&result) {
         Exit::AllPassed => Ok(()),
         _ => Err(Error::Usage(format!(
             "your code for `{id}` does not pass right now\nRun `cargo checker run {id}` to see why."
@@ -71,7 +70,7 @@ fn still_passes(course: &Course, exercise: &Exercise, settings: &Settings) -> Re
 struct Game<'g, 'd> {
     course: &'g Course,
     exercise: &'g Exercise,
-    settings: Settings,
+    options: Options,
     victim: Victim<'g>,
     desk: &'g mut Desk<'d>,
 }
@@ -147,10 +146,10 @@ impl Game<'_, '_> {
         let bar = Bar::new();
         let graded = self
             .victim
-            .grade(&self.settings, &|event| bar.take_in(&event))?;
+            .grade(&self.options, &|event| bar.take_in(&event))?;
         drop(bar);
         let mut picture = None;
-        if let Graded::Ran(results) = &graded {
+        if let Graded::Ran { results, .. } = &graded {
             picture = prediction
                 .primary_failure(self.exercise, results)
                 .and_then(|told| self.victim.draw(told));

@@ -163,8 +163,7 @@ fn build(course: &Course, exercise: &Exercise) -> Result<PathBuf> {
         &|event| bar.take_in(&event),
     ))?? {
         Build::Ready { suite } => Ok(suite),
-        Build::DoesNotCompile { messages } | Build::Broken { messages } => {
-            Err(Error::DoesNotBuild { messages })
-        }
+        Build::DoesNotCompile(errors) => Err(Error::DoesNotBuild(errors.to_string().into())),
+        Build::Broken(errors) => Err(Error::DoesNotBuild(errors)),
     }
 }

@@ -5,24 +5,15 @@ use std::collections::BTreeSet;
 use toml_edit::{Array, Datetime, DocumentMut, Item, Table, TableLike, TomlError, value};
 
 use super::date::Day;
-use super::model::{Card, FullProgress, Progress, Record};
+use super::model::{Card, Progress, Record};
 use super::parse::PROGRESS_FORMAT;
 
-/// Writes `progress` into `text`, which is a progress file or empty, and returns the result. Everything else in `text` is
-/// kept.
+/// Writes `progress` into `text`, which is a progress file or empty, and returns the result.
+/// `before` is the progress that `text` holds. Everything else in `text` is kept.
 ///
 /// # Errors
 /// If `text` is not TOML, which [`parse`](super::parse()) has already reported.
-pub fn edit(text: &str, progress: &Progress) -> Result<String, TomlError> {
-    Ok(edited(text, progress)?.to_string())
-}
-
-/// Like [`edit`], for a `text` that holds the progress `before`.
-pub(super) fn edit_full(
-    text: &str,
-    before: &FullProgress,
-    progress: &FullProgress,
-) -> Result<String, TomlError> {
+pub fn edit(text: &str, before: &Progress, progress: &Progress) -> Result<String, TomlError> {
     let mut document = edited(text, progress)?;
     let top = document.as_table_mut();
     if progress.before_route != before.before_route {
@@ -194,12 +185,13 @@ mod tests {
             route: Some("weekend".to_owned()),
             exercises: [("request-reply".to_owned(), record)].into(),
             quiz: [("retried-add".to_owned(), card)].into(),
+            ..Progress::default()
         }
     }
 
     #[test]
     fn a_new_file() {
-        insta::assert_snapshot!(edit("", &progress()).unwrap(), @r#"
+        insta::assert_snapshot!(edit("", &Progress::default(), &progress()).unwrap(), @r#"
         # Your progress, written by `cargo checker`. You can copy or commit this file.
         # Deleting it resets your progress. Your code is not stored in it.
         format = 1
@@ -227,7 +219,7 @@ mod tests {
 
     #[test]
     fn what_is_written_is_read_back() {
-        let text = edit("", &progress()).unwrap();
+        let text = edit("", &Progress::default(), &progress()).unwrap();
         assert_eq!(
             parse(&Source::new("progress.toml", &text)).unwrap(),
             progress()
@@ -238,7 +230,7 @@ mod tests {
     fn what_is_not_known_stays_as_it_is() {
         let text = "# mine\nformat = 1\ncolor = \"blue\" # later\n\n[exercise.gone]\nattempts = 2\nbest = 0\nhints = 0\n\n\
                     [quiz]\nx = { due = 2026-01-31 } # odd\n";
-        let edited = edit(text, &progress()).unwrap();
+        let edited = edit(text, &Progress::default(), &progress()).unwrap();
         for kept in [
             "# mine\n",
             "color = \"blue\" # later\n",
@@ -261,7 +253,7 @@ mod tests {
             "format = 1\n\n[quiz]\nretried-add = { box = 1 }\n",
             "format = 1\nquiz.retried-add.answered = 1\n",
         ] {
-            let edited = edit(text, &progress()).unwrap();
+            let edited = edit(text, &Progress::default(), &progress()).unwrap();
             let read = parse(&Source::new("progress.toml", &edited));
             assert_eq!(read, Ok(progress()), "{text}\nbecame\n{edited}");
         }
@@ -269,7 +261,10 @@ mod tests {
 
     #[test]
     fn nothing_new_changes_nothing() {
-        let text = edit("", &progress()).unwrap();
-        assert_eq!(edit(&text, &progress()).unwrap(), text);
+        let text = edit("", &Progress::default(), &progress()).unwrap();
+        assert_eq!(
+            edit(&text, &Progress::default(), &progress()).unwrap(),
+            text
+        );
     }
 }

@@ -1,17 +1,23 @@
 //! Progress, as the rest of the program uses it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::{Deref, DerefMut};
 
 use course::model::{Exercise, Scenario};
 use course::quiz::hunt::Case;
 
 use super::date::{self, Day};
 
-/// All that the progress file holds. A new key belongs here, because [`Progress`] cannot grow.
+/// A reader's progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct FullProgress {
-    pub basic: Progress,
+pub struct Progress {
+    /// The id of the exercise that was chosen last.
+    pub current: Option<String>,
+    /// The id of the route that the reader follows.
+    pub route: Option<String>,
+    /// Records by exercise id. Ids that are not in the course are kept.
+    pub exercises: BTreeMap<String, Record>,
+    /// Answers by question id. Ids that are not in any quiz are kept.
+    pub quiz: BTreeMap<String, Card>,
     /// The exercise that was current until a route led away from it.
     pub before_route: Option<String>,
     /// The questions that were missed, and then answered right before they were due. They stay in
@@ -25,38 +31,11 @@ pub(crate) struct FullProgress {
 
 /// What is recorded only for milestones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct MilestoneRecord {
+pub struct MilestoneRecord {
     /// The design that the code started from, in words, unless the reader's own has passed, too.
     pub passed_from: Option<String>,
     /// The earliest step that failed when it was last graded.
     pub step: Option<u64>,
-}
-
-impl Deref for FullProgress {
-    type Target = Progress;
-
-    fn deref(&self) -> &Progress {
-        &self.basic
-    }
-}
-
-impl DerefMut for FullProgress {
-    fn deref_mut(&mut self) -> &mut Progress {
-        &mut self.basic
-    }
-}
-
-/// A reader's progress.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
-    /// The id of the exercise that was chosen last.
-    pub current: Option<String>,
-    /// The id of the route that the reader follows.
-    pub route: Option<String>,
-    /// Records by exercise id. Ids that are not in the course are kept.
-    pub exercises: BTreeMap<String, Record>,
-    /// Answers by question id. Ids that are not in any quiz are kept.
-    pub quiz: BTreeMap<String, Card>,
 }
 
 /// The answers to one quiz question, and when it is due again.

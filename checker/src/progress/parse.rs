@@ -1,11 +1,11 @@
 //! Reads the progress file.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use toml_edit::{DocumentMut, TomlError};
 
 use super::date::Day;
-use super::model::{Card, FullProgress, MilestoneRecord, Progress, Record};
+use super::model::{Card, MilestoneRecord, Progress, Record};
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::manifest::check_format;
@@ -25,11 +25,18 @@ pub fn parse(source: &Source) -> Result<Progress, Vec<Problem>> {
         let mut progress = Progress {
             current,
             route: top.optional_text("route").map(|(route, _)| route),
+            before_route: top.optional_text("before-route").map(|(id, _)| id),
+            corrected: names(top, "corrected"),
+            missed_practice: names(top, "missed-practice"),
             ..Progress::default()
         };
         top.table("exercise", "[exercise]", Keys::Any, |exercises| {
             exercises.each_table("[exercise.<id>]", Keys::Any, |id, table| {
                 progress.exercises.insert(id.to_owned(), record(table));
+                let milestone = milestone(table);
+                if milestone != MilestoneRecord::default() {
+                    progress.milestones.insert(id.to_owned(), milestone);
+                }
             });
             Some(())
         });
@@ -50,28 +57,6 @@ pub fn parse(source: &Source) -> Result<Progress, Vec<Problem>> {
             .into_iter()
             .map(|problem| problem.help(START_OVER))
             .collect()
-    })
-}
-
-/// Like [`parse`], with every key that this version knows.
-pub(super) fn parse_full(source: &Source) -> Result<FullProgress, Vec<Problem>> {
-    let basic = parse(source)?;
-    Reader::parse(source, Keys::Any, |top| {
-        let mut milestones = BTreeMap::new();
-        top.table("exercise", "[exercise]", Keys::Any, |exercises| {
-            exercises.each_table("[exercise.<id>]", Keys::Any, |id, table| {
-                milestones.insert(id.to_owned(), milestone(table));
-            });
-            Some(())
-        });
-
-        Some(FullProgress {
-            basic,
-            before_route: top.optional_text("before-route").map(|(id, _)| id),
-            corrected: names(top, "corrected"),
-            missed_practice: names(top, "missed-practice"),
-            milestones,
-        })
     })
 }
 

@@ -5,14 +5,14 @@ use std::path::Path;
 
 use course::error::Result;
 
-use super::store::{read_full, update_full};
+use super::store::{read, update};
 
 /// The ids of the kinds whose last answer was wrong.
 ///
 /// # Errors
 /// All problems of the progress file.
 pub fn missed_practice(root: &Path) -> Result<BTreeSet<String>> {
-    Ok(read_full(root)?.missed_practice)
+    Ok(read(root)?.missed_practice)
 }
 
 /// Records an answer to a problem of this kind.
@@ -20,7 +20,7 @@ pub fn missed_practice(root: &Path) -> Result<BTreeSet<String>> {
 /// # Errors
 /// All problems of the progress file, or an I/O error.
 pub fn record_practice(root: &Path, kind: &str, is_right: bool) -> Result<()> {
-    update_full(root, |progress| {
+    update(root, |progress| {
         if is_right {
             progress.missed_practice.remove(kind);
         } else {

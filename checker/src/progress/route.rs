@@ -1,10 +1,10 @@
 //! The reader's way through the course: the current exercise, and the next.
 
-use super::model::{FullProgress, Progress};
+use super::model::Progress;
 use super::standing::Standing;
 use course::model::{Chapter, Course, Exercise, Route};
 
-impl FullProgress {
+impl Progress {
     /// Like [`Progress::follow`], but first returns to the exercise that the last route led away from.
     pub(crate) fn change_route(&mut self, course: &Course, route: Option<&Route>) {
         let is_on_it = |id: &mut String| route.is_none_or(|it| it.exercises.contains(id));
@@ -19,9 +19,7 @@ impl FullProgress {
             self.before_route = self.before_route.take().or(start);
         }
     }
-}
 
-impl Progress {
     /// The route that the reader follows, if the course still has it.
     pub fn route<'c>(&self, course: &'c Course) -> Option<&'c Route> {
         let mut routes = course.routes.iter();

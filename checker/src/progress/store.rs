@@ -4,10 +4,10 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::document::edit_full;
+use super::document::edit;
 use super::lock::lock;
-use super::model::{FullProgress, Progress};
-use super::parse::{parse, parse_full};
+use super::model::Progress;
+use super::parse::parse;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{Error, Result};
@@ -26,7 +26,7 @@ pub fn folder(root: &Path) -> PathBuf {
 /// # Errors
 /// All problems of the file.
 pub fn read(root: &Path) -> Result<Progress> {
-    let (_, progress) = load(root, parse)?;
+    let (_, progress) = load(root)?;
     Ok(progress)
 }
 
@@ -36,34 +36,19 @@ pub fn read(root: &Path) -> Result<Progress> {
 /// # Errors
 /// All problems of the file, which is then unchanged; or an I/O error.
 pub fn update<T>(root: &Path, change: impl FnOnce(&mut Progress) -> T) -> Result<(Progress, T)> {
-    let (progress, result) = update_full(root, |progress| change(progress))?;
-    Ok((progress.basic, result))
-}
-
-/// Like [`read`], with every key that this version knows.
-pub(crate) fn read_full(root: &Path) -> Result<FullProgress> {
-    let (_, progress) = load(root, parse_full)?;
-    Ok(progress)
-}
-
-/// Like [`update`], with every key that this version knows.
-pub(crate) fn update_full<T>(
-    root: &Path,
-    change: impl FnOnce(&mut FullProgress) -> T,
-) -> Result<(FullProgress, T)> {
     let folder = folder(root);
     let failed = |error| Error::system(format!("write `{NAME}`"), error, WRITABLE);
     fs::create_dir_all(&folder).map_err(failed)?;
     let lock = lock(&folder).map_err(failed)?;
-    let (text, before) = load(root, parse_full)?;
+    let (text, before) = load(root)?;
     let mut progress = before.clone();
     let result = change(&mut progress);
     if progress != before {
         if lock.held {
             files::remove_leftovers(&folder);
         }
-        let edited = edit_full(&text, &before, &progress)
-            .map_err(|error| failed(io::Error::other(error)))?;
+        let edited =
+            edit(&text, &before, &progress).map_err(|error| failed(io::Error::other(error)))?;
         files::replace(&root.join(NAME), &edited).map_err(failed)?;
     }
     Ok((progress, result))
@@ -72,16 +57,15 @@ pub(crate) fn update_full<T>(
 const WRITABLE: &str = "Check that you can write to the folder and that the disk is not full.";
 
 /// The file's text, empty if there is no file, and the progress in it.
-fn load<P: Default>(
-    root: &Path,
-    parse: fn(&Source) -> Result<P, Vec<Problem>>,
-) -> Result<(String, P)> {
+fn load(root: &Path) -> Result<(String, Progress)> {
     match Source::read(&root.join(NAME), NAME, TEXT_LIMIT) {
         Ok(source) => {
             let progress = parse(&source)?;
             Ok((source.text.to_string(), progress))
         }
-        Err(problem) if problem.code == Code::FileMissing => Ok((String::new(), P::default())),
+        Err(problem) if problem.code == Code::FileMissing => {
+            Ok((String::new(), Progress::default()))
+        }
         Err(problem) => Err(start_over(problem).into()),
     }
 }

@@ -121,21 +121,11 @@ pub struct Session<'q> {
 
 /// Asks the questions in order. Each verdict is passed to `save` before it is shown. With `abridge`, a person gets each
 /// question on one screen.
+/// A question's `note` is shown above it.
 ///
 /// # Errors
 /// If nothing can be read or written, or if `save` fails.
 pub fn ask<'q>(
-    questions: &[Asked<'q>],
-    seed: u64,
-    desk: &mut Desk,
-    abridge: Option<Abridge>,
-    save: &mut dyn FnMut(&Question, Verdict) -> Result<()>,
-) -> Result<Session<'q>> {
-    ask_with_notes(questions, &|_| None, seed, desk, abridge, save)
-}
-
-/// Like [`ask`], but shows a question's `note` above it.
-pub(crate) fn ask_with_notes<'q>(
     questions: &[Asked<'q>],
     note: &dyn Fn(&Question) -> Option<String>,
     seed: u64,

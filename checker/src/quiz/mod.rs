@@ -13,7 +13,3 @@ pub mod schedule;
 pub mod select;
 pub(crate) mod step;
 pub mod summary;
-
-#[doc(hidden)]
-pub use crate::terminal::markdown as terminal;
-pub use course::quiz::anki;

@@ -6,10 +6,10 @@ use course::model::Course;
 use course::quiz::{Question, load, model::file};
 use runner::cache::{Entry, Key};
 
-use crate::progress::{self, FullProgress, Progress};
+use crate::progress::Progress;
 
 /// Whether the last answer to a question was right. `None` if this version of it has no answer.
-pub fn was_right(question: &Question, progress: &FullProgress) -> Option<bool> {
+pub fn was_right(question: &Question, progress: &Progress) -> Option<bool> {
     let card = progress
         .quiz
         .get(&question.id)
@@ -22,10 +22,6 @@ pub fn by_chapter(course: &Course, progress: &Progress) -> BTreeMap<String, Stri
     if progress.quiz.is_empty() {
         return BTreeMap::new();
     }
-    let progress = FullProgress {
-        basic: progress.clone(),
-        ..progress::read_full(&course.root).unwrap_or_default()
-    };
     let mut key = Key::default();
     key.text(&format!("{:?} {:?}", progress.quiz, progress.corrected));
     for chapter in &course.chapters {

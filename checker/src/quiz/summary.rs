@@ -7,8 +7,8 @@ use formats::order::OrderBy;
 
 use super::ask::{End, Outcome, Session};
 use super::schedule::Verdict;
-use super::terminal;
 use crate::progress::Day;
+use crate::terminal::markdown;
 use story::text::count;
 
 /// The data for the end of a session.
@@ -38,13 +38,13 @@ impl Closing<'_> {
         let mut lines = vec![self.score().bold().to_string()];
         let weak = self.weak_spots();
         if !weak.is_empty() {
-            lines.extend(terminal::lines(&format!("Weak spots: {weak}."), self.width));
+            lines.extend(markdown::lines(&format!("Weak spots: {weak}."), self.width));
         }
         if !self.comes_back.is_empty() {
             let text = format!("Due for review: {}.", when(self.comes_back, self.today));
-            lines.extend(terminal::lines(&text, self.width));
+            lines.extend(markdown::lines(&text, self.width));
         }
-        lines.extend(terminal::lines(&self.next(), self.width));
+        lines.extend(markdown::lines(&self.next(), self.width));
         lines
     }
 

@@ -6,12 +6,13 @@ use formats::evidence::Evidence;
 use formats::record::{Difference, Effort, Place, Story};
 use serde::Serialize;
 
-use super::FullReport;
+use super::Report;
 use super::rule::broken_rule;
 use super::story::pointing;
 use crate::origin::Origin;
 use course::exit::Exit;
-use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
+use runner::grading::Graded;
+use runner::grading::outcome::{Crash, Outcome, ScenarioResult, Stuck};
 use runner::grading::{Scan, assertions, earned, exit, points, primary_failure, story};
 use story::timeline::{ROWS, Row, Timeline};
 use story::words::uncolored;
@@ -21,12 +22,12 @@ use story::words::uncolored;
 pub const FORMAT: u32 = 1;
 
 /// The whole result of an exercise as one JSON value.
-pub(crate) fn as_json(report: &FullReport<'_>) -> String {
+pub(crate) fn as_json(report: &Report<'_>) -> String {
     pretty(&document(report))
 }
 
 /// The results of several exercises as one JSON value.
-pub(crate) fn all_as_json(reports: &[FullReport<'_>], exit: Exit) -> String {
+pub(crate) fn all_as_json(reports: &[Report<'_>], exit: Exit) -> String {
     pretty(&All {
         format: FORMAT,
         exit_code: exit.code(),
@@ -34,14 +35,14 @@ pub(crate) fn all_as_json(reports: &[FullReport<'_>], exit: Exit) -> String {
     })
 }
 
-fn document<'a>(report: &FullReport<'a>) -> Document<'a> {
+fn document<'a>(report: &Report<'a>) -> Document<'a> {
     let (scenarios, (earned, possible), messages) = match report.graded {
-        Graded::DoesNotCompile { messages } => (
+        Graded::DoesNotCompile(errors) => (
             Vec::new(),
             (0, report.exercise.points()),
-            Some(uncolored(messages)),
+            Some(uncolored(&errors.to_string())),
         ),
-        Graded::Ran(results) => (
+        Graded::Ran { results, .. } => (
             results
                 .iter()
                 .map(|result| Scenario::new(report, result, earned(results, result)))
@@ -51,8 +52,8 @@ fn document<'a>(report: &FullReport<'a>) -> Document<'a> {
         ),
     };
     let told = match report.graded {
-        Graded::DoesNotCompile { .. } => None,
-        Graded::Ran(results) => {
+        Graded::DoesNotCompile(_) => None,
+        Graded::Ran { results, .. } => {
             primary_failure(report.exercise, results).map(|result| result.test.as_str())
         }
     };
@@ -77,14 +78,12 @@ fn document<'a>(report: &FullReport<'a>) -> Document<'a> {
     }
 }
 
-fn broken_assertion(report: &FullReport<'_>) -> Option<Assertion> {
-    let Graded::Ran(results) = report.graded else {
+fn broken_assertion(report: &Report<'_>) -> Option<Assertion> {
+    let Graded::Ran { results, .. } = report.graded else {
         return None;
     };
-    let own_story = &report.result.assertion;
-    let result = own_story
-        .as_ref()
-        .or(primary_failure(report.exercise, results))?;
+    let own_story = report.graded.assertion();
+    let result = own_story.or(primary_failure(report.exercise, results))?;
     Some(Assertion {
         test: result.test.clone(),
         assertion: assertions::broken_in(result)?,
@@ -285,7 +284,7 @@ impl<'a> From<&'a Stuck> for Callback<'a> {
 }
 
 impl<'a> Scenario<'a> {
-    fn new(report: &FullReport<'a>, result: &'a ScenarioResult, earned: u32) -> Scenario<'a> {
+    fn new(report: &Report<'a>, result: &'a ScenarioResult, earned: u32) -> Scenario<'a> {
         let trace = story(&result.outcome).and_then(|story| story.trace.as_ref());
         Scenario {
             test: &result.test,
@@ -297,7 +296,7 @@ impl<'a> Scenario<'a> {
             },
             hint: &result.hint,
             effort: result.effort,
-            cost_note: report.result.cost_notes.of(&result.test).cloned(),
+            cost_note: report.graded.cost_notes().of(&result.test).cloned(),
             picture: result
                 .picture
                 .as_ref()

@@ -4,29 +4,27 @@
 
 use std::fmt::Write;
 
-use super::FullReport;
+use super::Report;
 use super::outcome::{headline, in_full};
+use runner::grading::Graded;
 use runner::grading::outcome::Kind;
-use runner::grading::outcome::{Graded, ScenarioResult};
+use runner::grading::outcome::ScenarioResult;
 use runner::grading::{self, points};
 use story::words::uncolored;
 
-#[doc(hidden)]
-pub use crate::released::reports::{junit, junit_of_all};
-
 /// The results of several exercises, with one suite for each.
-pub(crate) fn as_junit(reports: &[FullReport<'_>]) -> String {
+pub(crate) fn as_junit(reports: &[Report<'_>]) -> String {
     document("faultline", &Vec::from_iter(reports.iter().map(suite)))
 }
 
-fn suite(report: &FullReport<'_>) -> Suite {
+fn suite(report: &Report<'_>) -> Suite {
     let exercise = report.exercise;
     let mut suite;
     match report.graded {
-        Graded::Ran(results) => {
+        Graded::Ran { results, .. } => {
             let (earned, possible) = points(results);
             suite = Suite::new(exercise.id.clone(), earned, possible);
-            if let Some(note) = report.result.cost_notes.merged() {
+            if let Some(note) = report.graded.cost_notes().merged() {
                 suite.property("cost-note", &note.to_string());
             }
             for result in results {
@@ -36,7 +34,7 @@ fn suite(report: &FullReport<'_>) -> Suite {
                 suite.push(&result.test, &exercise.id, mark);
             }
         }
-        Graded::DoesNotCompile { messages } => {
+        Graded::DoesNotCompile(errors) => {
             suite = Suite::new(exercise.id.clone(), 0, exercise.points());
             for scenario in &exercise.scenarios {
                 suite.points_of(&scenario.test, 0, scenario.points);
@@ -44,7 +42,7 @@ fn suite(report: &FullReport<'_>) -> Suite {
                     element: Element::Error,
                     kind: "does-not-compile",
                     message: "does not compile".to_owned(),
-                    text: messages.clone(),
+                    text: errors.to_string(),
                 };
                 suite.push(&scenario.test, &exercise.id, Some(mark));
             }
@@ -54,7 +52,7 @@ fn suite(report: &FullReport<'_>) -> Suite {
 }
 
 /// Wrong behavior is a failure; a scenario without a verdict is an error.
-fn mark(report: &FullReport<'_>, result: &ScenarioResult) -> Option<Mark> {
+fn mark(report: &Report<'_>, result: &ScenarioResult) -> Option<Mark> {
     let kind = result.outcome.kind();
     let element = match kind {
         Kind::Passed => return None,

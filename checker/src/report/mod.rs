@@ -36,16 +36,13 @@ mod text;
 mod warnings;
 pub(crate) mod what_if;
 
-use std::ops::Deref;
 use std::path::Path;
 
 use crate::origin::Origin;
 use course::model::{Course, Edition, Exercise};
-use runner::grading::{ExerciseResult, Graded};
+use runner::grading::Graded;
 
 pub use self::detail::Detail;
-#[doc(hidden)]
-pub use crate::released::reports::{json, json_of_all, junit, junit_of_all, others, replay, text};
 pub(crate) use activities::{Activities, Activity};
 pub use bar::Bar;
 pub use brief::Brief;
@@ -66,15 +63,16 @@ pub use outcome::{headline, hint, in_full};
 pub use reading::reading;
 pub(crate) use reading::reading_with_command;
 pub(crate) use route_lessons::RouteLessons;
-pub(crate) use run::{one_scenario, text_with_warnings};
+pub(crate) use run::one_scenario;
+pub use run::text;
 pub use sabotage::sabotage;
 pub(crate) use source::Sources;
 pub(crate) use story_parts::{paint, row_title, sentences};
 pub(crate) use text::{
-    analyzed_failure, analyzed_replay, cost_note, does_not_compile, other_scenarios, score_of,
+    analyzed_failure, cost_note, does_not_compile, other_scenarios, replay, score_of,
 };
 pub use text::{failure, pass, score, styled, warnings};
-pub(crate) use warnings::CompilerWarnings;
+pub use warnings::CompilerWarnings;
 
 /// The contents of a report.
 #[derive(Clone, Copy, Debug)]
@@ -91,44 +89,27 @@ pub struct Report<'a> {
     pub next: Next,
 }
 
-impl Report<'_> {
+impl<'a> Report<'a> {
+    /// A report on an exercise of this course.
+    pub fn new(
+        course: &'a Course,
+        exercise: &'a Exercise,
+        graded: &'a Graded,
+        next: Next,
+    ) -> Report<'a> {
+        Report {
+            root: &course.root,
+            exercise,
+            graded,
+            edition: course.edition,
+            next,
+        }
+    }
+
     /// The design that the graded code started from.
     fn origin(&self) -> Option<Origin> {
         // A submission or a sabotaged copy is not the code in the exercise's folder.
         Origin::of(self.exercise).filter(|_| self.next != Next::Elsewhere)
-    }
-}
-
-/// A report on the whole result of an exercise, including its notes.
-#[derive(Clone, Copy)]
-pub(crate) struct FullReport<'a> {
-    pub report: Report<'a>,
-    pub result: &'a ExerciseResult,
-}
-
-impl<'a> FullReport<'a> {
-    pub fn new(
-        course: &'a Course,
-        exercise: &'a Exercise,
-        result: &'a ExerciseResult,
-        next: Next,
-    ) -> FullReport<'a> {
-        let report = Report {
-            root: &course.root,
-            exercise,
-            graded: &result.graded,
-            edition: course.edition,
-            next,
-        };
-        FullReport { report, result }
-    }
-}
-
-impl<'a> Deref for FullReport<'a> {
-    type Target = Report<'a>;
-
-    fn deref(&self) -> &Report<'a> {
-        &self.report
     }
 }
 

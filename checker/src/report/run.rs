@@ -10,18 +10,14 @@ use super::text::{
     broken_assertion, cost_note, does_not_compile, edit, edit_or_not, full_failure, joined,
     other_scenarios, pass, score, styled, warned, warnings,
 };
-use super::{Activities, CompilerWarnings, FullReport, Next, Report, concise};
+use super::{Activities, CompilerWarnings, Next, Report, concise};
 
 /// The whole result of an exercise. `bearings` are paragraphs on what to read and where the reader
 /// is. They follow the report, unless it ends with the next step after a failure.
-pub(crate) fn text_with_warnings(
-    report: &FullReport<'_>,
-    compiler: &CompilerWarnings,
-    bearings: &[Vec<String>],
-) -> String {
+pub fn text(report: &Report<'_>, compiler: &CompilerWarnings, bearings: &[Vec<String>]) -> String {
     let text = match report.graded {
-        Graded::DoesNotCompile { messages } => does_not_compile(report, messages),
-        Graded::Ran(results) => match primary_failure(report.exercise, results) {
+        Graded::DoesNotCompile(errors) => does_not_compile(report, errors),
+        Graded::Ran { results, .. } => match primary_failure(report.exercise, results) {
             Some(told) if report.next == Next::Done => {
                 let notes = [&[notes(report, compiler, true)], bearings].concat();
                 let assertion = broken_assertion(report, concise::failure);
@@ -38,7 +34,7 @@ pub(crate) fn text_with_warnings(
 
 /// A line for each scenario, the failure that is `told` in full, the points, and what to do next.
 fn every_scenario(
-    report: &FullReport<'_>,
+    report: &Report<'_>,
     results: &[ScenarioResult],
     told: Option<&ScenarioResult>,
     compiler: &CompilerWarnings,
@@ -84,7 +80,7 @@ fn every_scenario(
 }
 
 /// Warnings and remarks on the reader's code.
-fn notes(report: &FullReport<'_>, compiler: &CompilerWarnings, has_failed: bool) -> Vec<String> {
+fn notes(report: &Report<'_>, compiler: &CompilerWarnings, has_failed: bool) -> Vec<String> {
     let mut lines = [warned(report, compiler), cost_note(report)].concat();
     if has_failed {
         lines.extend(requests_to_add(report));
@@ -107,10 +103,10 @@ fn requests_to_add(report: &Report<'_>) -> Vec<String> {
 }
 
 /// The result of `run --scenario`, which has no score, and unlocks nothing.
-pub(crate) fn one_scenario(report: &FullReport<'_>) -> String {
+pub(crate) fn one_scenario(report: &Report<'_>) -> String {
     let results = match report.graded {
-        Graded::DoesNotCompile { messages } => return does_not_compile(report, messages),
-        Graded::Ran(results) => results,
+        Graded::DoesNotCompile(errors) => return does_not_compile(report, errors),
+        Graded::Ran { results, .. } => results,
     };
     let mut lines = broken_assertion(report, concise::failure);
     for result in results {

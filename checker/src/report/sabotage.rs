@@ -12,10 +12,10 @@ use runner::grading::{Graded, ScenarioResult};
 /// One failure in full, one line per scenario, and whether the prediction came true.
 pub fn sabotage(report: &Report<'_>, prediction: Prediction, picture: Option<&Path>) -> String {
     let results = match report.graded {
-        Graded::DoesNotCompile { messages } => {
-            return format!("{}\n\n{DOES_NOT_COMPILE}\n", messages.trim_end());
+        Graded::DoesNotCompile(errors) => {
+            return format!("{}\n\n{DOES_NOT_COMPILE}\n", errors.to_string().trim_end());
         }
-        Graded::Ran(results) => results,
+        Graded::Ran { results, .. } => results,
     };
     let mut lines = Vec::new();
     if let Some(told) = prediction.primary_failure(report.exercise, results) {

@@ -24,10 +24,6 @@ use story::timeline::Timeline;
 use story::words::lead_in;
 
 pub use super::detail::Detail;
-#[doc(hidden)]
-pub use super::story_parts::{
-    chart_lines as charted, colored_lines as colored, fold_similar_faults as folded,
-};
 
 /// How much surrounds the rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use formats::released::record_text::kind_of_fault;
 use formats::trace::Trace;
 
 use super::layout::labeled;
-use story::timeline::{Details, Line, Style, Tone, hanging};
+use story::timeline::{Details, Style, hanging};
 
 /// The indentation of a diagram.
 pub const INDENT: &str = "  ";
@@ -23,17 +23,6 @@ pub fn chart_lines(trace: &Trace, width: usize, height: usize) -> Vec<String> {
     let broken = chart::judgment(true);
     let line = |line: String| INDENT.to_owned() + &line.replace(broken, &broken.red().to_string());
     lines.map(line).collect()
-}
-
-/// Adds color, which only repeats what the words say.
-pub fn colored_lines(lines: Vec<Line>) -> Vec<String> {
-    let colored = |Line { text, tone }| match tone {
-        Tone::Plain => text,
-        Tone::Fault => text.yellow().to_string(),
-        Tone::Wrong => text.red().to_string(),
-        Tone::Printed => text.cyan().to_string(),
-    };
-    lines.into_iter().map(colored).collect()
 }
 
 /// A line of a table. It uses only the terminal's own colors, which suit its background.

@@ -2,14 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
+use formats::analysis::Analysis;
 use formats::plan::Plan;
 use formats::record::{Difference, Effort, Explored, Extent, Place, Run, Story};
 use insta::assert_snapshot;
 use unicode_width::UnicodeWidthStr;
 
-use super::{Detail, Next, Report, json, junit, replay, text};
+use super::{CompilerWarnings, Detail, Next, Report, as_json, as_junit};
 use course::model::{Edition, Exercise, Kind, Scenario};
-use runner::grading::outcome::{Crash, Graded, Outcome, ScenarioResult, Stuck};
+use runner::grading::Graded;
+use runner::grading::outcome::{Crash, Outcome, ScenarioResult, Stuck};
+use runner::interface::CompileErrors;
 
 const ROOT: &str = "/course";
 
@@ -261,8 +264,25 @@ pub(super) fn with_report<T>(
     })
 }
 
+pub(super) fn text(report: &Report<'_>) -> String {
+    super::text(report, &CompilerWarnings::default(), &[])
+}
+
+pub(super) fn replay(report: &Report<'_>, detail: Detail) -> String {
+    super::replay(
+        report,
+        detail,
+        &Analysis::default(),
+        &CompilerWarnings::default(),
+    )
+}
+
+fn junit(report: &Report<'_>) -> String {
+    as_junit(&[*report])
+}
+
 pub(super) fn one_failure(outcome: Outcome) -> Graded {
-    Graded::Ran(results([Outcome::Passed, outcome, Outcome::Passed]))
+    Graded::ran(results([Outcome::Passed, outcome, Outcome::Passed]))
 }
 
 /// Every line must fit, except commands, which stay whole so that they can be copied.
@@ -285,7 +305,7 @@ fn every_outcome_as_text() {
 #[test]
 fn every_outcome_as_json() {
     for (name, outcome) in failures() {
-        let text = with_report(&one_failure(outcome), Kind::Node, Next::Done, json);
+        let text = with_report(&one_failure(outcome), Kind::Node, Next::Done, as_json);
         assert_snapshot!(format!("json-{name}"), text);
     }
 }
@@ -302,14 +322,12 @@ fn every_outcome_as_junit() {
 fn wholes() -> Vec<(&'static str, Graded)> {
     let broken = || Outcome::Broken(usual_story());
     vec![
-        ("all-passed", Graded::Ran(results([Outcome::Passed, Outcome::Passed, Outcome::Passed]))),
-        ("untouched", Graded::Ran(results([not_implemented(), not_implemented(), not_implemented()]))),
-        ("all-broken", Graded::Ran(results([broken(), Outcome::NeverReturns(stuck()), broken()]))),
+        ("all-passed", Graded::ran(results([Outcome::Passed, Outcome::Passed, Outcome::Passed]))),
+        ("untouched", Graded::ran(results([not_implemented(), not_implemented(), not_implemented()]))),
+        ("all-broken", Graded::ran(results([broken(), Outcome::NeverReturns(stuck()), broken()]))),
         (
             "does-not-compile",
-            Graded::DoesNotCompile {
-                messages: "\u{1b}[1merror[E0308]\u{1b}[0m: mismatched types\n --> src/lib.rs:3:5\n  |\n3 |     <T>\n  |     ^^^\n\n".to_owned(),
-            },
+            Graded::DoesNotCompile(CompileErrors::without_advice("\u{1b}[1merror[E0308]\u{1b}[0m: mismatched types\n --> src/lib.rs:3:5\n  |\n3 |     <T>\n  |     ^^^\n\n".to_owned())),
         ),
     ]
 }
@@ -321,7 +339,7 @@ fn a_script_does_not_count_its_one_run() {
         schedules: 1,
         ..Effort::default()
     };
-    let told = with_report(&Graded::Ran(results), Kind::Node, Next::Done, text);
+    let told = with_report(&Graded::ran(results), Kind::Node, Next::Done, text);
     assert_snapshot!("text-scripted", told);
 }
 
@@ -333,7 +351,7 @@ fn whole_exercises_as_text_json_and_junit() {
         assert_snapshot!(format!("text-{name}"), told);
         assert_snapshot!(
             format!("json-{name}"),
-            with_report(&graded, Kind::Node, Next::Done, json)
+            with_report(&graded, Kind::Node, Next::Done, as_json)
         );
         assert_snapshot!(
             format!("junit-{name}"),
@@ -497,11 +515,11 @@ fn a_plan_that_a_learner_wrote_has_a_task_and_is_not_said_to_be_enough() {
 
 #[test]
 fn a_replay_tells_what_still_fails() {
-    let Graded::Ran(results) = one_failure(Outcome::Broken(usual_story())) else {
+    let Graded::Ran { results, .. } = one_failure(Outcome::Broken(usual_story())) else {
         unreachable!()
     };
     let told = |results: &[ScenarioResult]| {
-        let graded = Graded::Ran(results.to_vec());
+        let graded = Graded::ran(results.to_vec());
         with_report(&graded, Kind::Node, Next::Done, |report| {
             replay(report, Detail::Diagram)
         })
@@ -588,7 +606,7 @@ fn how_far_an_exploration_went_is_told() {
             steps: 25,
             extent,
         });
-        let graded = Graded::Ran(results);
+        let graded = Graded::ran(results);
         with_report(&graded, Kind::Node, Next::Done, text)
     };
     let everything = passed(Extent::Everything);
@@ -613,7 +631,7 @@ fn a_replay_warns_of_faults_that_matched_nothing() {
     let mut results = results([Outcome::Passed, Outcome::Passed, Outcome::Passed]);
     results.truncate(1);
     results[0].effort.unmatched = 2;
-    let told = with_report(&Graded::Ran(results), Kind::Node, Next::Done, |report| {
+    let told = with_report(&Graded::ran(results), Kind::Node, Next::Done, |report| {
         replay(report, Detail::Diagram)
     });
     assert_snapshot!("replay-unmatched", told);
@@ -633,7 +651,7 @@ fn one_symptom_under_several_promises_is_one_entry_headed_by_what_was_seen() {
     let report = Report {
         root: Path::new(ROOT),
         exercise: &exercise(Kind::Node),
-        graded: &Graded::Ran(results([
+        graded: &Graded::ran(results([
             failure(1, FailureKind::WrongAnswer),
             failure(1, FailureKind::MissedDeadline),
             failure(2, FailureKind::WrongAnswer),

@@ -11,14 +11,15 @@ use super::layout::{WIDTH, field, hanging, paragraph, row, verbatim};
 use super::observation::Observation;
 use super::outcome::{command_to_replay, has_plan, headline, in_detail, replay_command};
 use super::story::{Form, Told, opening};
-use super::{CompilerWarnings, Detail, FullReport, Next, Report, debrief, rule};
+use super::{CompilerWarnings, Detail, Next, Report, debrief, rule};
 use course::book;
+use runner::grading::Graded;
 use runner::grading::outcome::Kind;
-use runner::grading::outcome::{Graded, Outcome, ScenarioResult};
+use runner::grading::outcome::{Outcome, ScenarioResult};
 use runner::grading::{
     Scan, assertions, by_symptom, earned, is_regression, points, primary_failure,
 };
-use runner::interface::advises_reset;
+use runner::interface::CompileErrors;
 use story::text::count;
 
 const UNMATCHED: &str = "\
@@ -26,20 +27,20 @@ A plan identifies messages and timers by their contents. If your code or the
 plan has changed, this is a different run, and the original bug may remain.";
 
 /// The result of `replay`: the story of one run that still fails, or a note that all runs pass.
-pub(crate) fn analyzed_replay(
-    report: &FullReport<'_>,
+pub(crate) fn replay(
+    report: &Report<'_>,
     detail: Detail,
     analysis: &Analysis,
     compiler: &CompilerWarnings,
 ) -> String {
     let results = match report.graded {
-        Graded::DoesNotCompile { messages } => return does_not_compile(report, messages),
-        Graded::Ran(results) => results,
+        Graded::DoesNotCompile(errors) => return does_not_compile(report, errors),
+        Graded::Ran { results, .. } => results,
     };
     let id = &report.exercise.id;
     let told = primary_failure(report.exercise, results);
-    let assertion = &report.result.assertion;
-    let mut lines = match told.or(assertion.as_ref()) {
+    let assertion = report.graded.assertion();
+    let mut lines = match told.or(assertion) {
         Some(told) => analyzed_failure(report, told, detail, analysis),
         None => results
             .iter()
@@ -74,10 +75,11 @@ pub(crate) fn analyzed_replay(
 /// A broken assertion, followed by an empty line if there is one. A report tells only one story,
 /// so beside a failure, this has only the conflicting statements.
 pub(super) fn broken_assertion(
-    report: &FullReport<'_>,
+    report: &Report<'_>,
     tell: fn(&Report<'_>, &ScenarioResult) -> Vec<String>,
 ) -> Vec<String> {
-    let (Some(result), Graded::Ran(results)) = (&report.result.assertion, report.graded) else {
+    let (Some(result), Graded::Ran { results, .. }) = (report.graded.assertion(), report.graded)
+    else {
         return Vec::new();
     };
     let has_other_story =
@@ -111,7 +113,7 @@ pub(super) fn full_failure(report: &Report<'_>, result: &ScenarioResult) -> Vec<
 /// The scenarios that passed, then those that failed, except `told`. Failures with the same symptom are one entry,
 /// and so are those whose stories are deferred.
 pub(crate) fn other_scenarios(
-    report: &FullReport<'_>,
+    report: &Report<'_>,
     results: &[ScenarioResult],
     told: Option<&ScenarioResult>,
 ) -> Vec<String> {
@@ -122,14 +124,14 @@ pub(crate) fn other_scenarios(
         others.partition(|result| result.outcome == Outcome::Passed);
     let (deferred, failed): (Vec<_>, Vec<_>) = failed
         .into_iter()
-        .partition(|result| report.result.is_deferred(&result.test));
+        .partition(|result| report.graded.is_deferred(&result.test));
     let mut entries = by_symptom(
         report.exercise,
         &Vec::from_iter(told.into_iter().chain(failed)),
     );
     let like_told = told.map_or_else(Vec::new, |_| entries.remove(0).split_off(1));
 
-    let notes = &report.result.cost_notes;
+    let notes = report.graded.cost_notes();
     let mut lines = Vec::new();
     for entry in passed.chunks(1).chain(entries.iter().map(Vec::as_slice)) {
         let result = entry[0];
@@ -231,8 +233,8 @@ pub fn warnings(scan: &Scan) -> Vec<String> {
 }
 
 /// The note on expensive passes, followed by an empty line if there is one.
-pub(crate) fn cost_note(report: &FullReport<'_>) -> Vec<String> {
-    let Some(note) = report.result.cost_notes.merged() else {
+pub(crate) fn cost_note(report: &Report<'_>) -> Vec<String> {
+    let Some(note) = report.graded.cost_notes().merged() else {
         return Vec::new();
     };
 
@@ -348,18 +350,18 @@ fn effort_and_points(result: &ScenarioResult, earned: u32) -> String {
 }
 
 /// The compiler's messages, and what to do next.
-pub(crate) fn does_not_compile(report: &Report<'_>, messages: &str) -> String {
-    let mut lines = fitted_to_stdout(messages.trim_end());
+pub(crate) fn does_not_compile(report: &Report<'_>, errors: &CompileErrors) -> String {
+    let mut lines = fitted_to_stdout(errors.to_string().trim_end());
     lines.push(String::new());
     lines.extend(styled(
         vec![format!("✗ {} does not compile", report.exercise.id)],
         Kind::Broken,
     ));
-    lines.extend(match runner::outdated::file(messages) {
-        Some(file) => edit_file(report, &file),
-        None if advises_reset(messages) => vec![run_again(report)],
-        None => edit(report),
-    });
+    if errors.advises_reset() {
+        lines.push(run_again(report));
+    } else {
+        lines.extend(edit(report));
+    }
     joined(lines)
 }
 
@@ -381,10 +383,6 @@ pub(super) fn edit(report: &Report<'_>) -> Vec<String> {
     let file = report
         .exercise
         .relative(report.root, &report.exercise.learner_file());
-    edit_file(report, &file)
-}
-
-fn edit_file(report: &Report<'_>, file: &str) -> Vec<String> {
     vec![format!("Edit {file}"), run_again(report)]
 }
 

@@ -14,7 +14,7 @@ const IN_FULL: usize = 3;
 
 /// The warnings about the reader's code in one exercise.
 #[derive(Default)]
-pub(crate) struct CompilerWarnings(Vec<Warning>);
+pub struct CompilerWarnings(Vec<Warning>);
 
 impl CompilerWarnings {
     /// Those of the last build. A stub's warnings are not the reader's.

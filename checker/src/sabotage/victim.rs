@@ -11,8 +11,8 @@ use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;
 use runner::grading::cancellable::build_with;
-use runner::grading::{self, Build, Event, Graded, ScenarioResult, Settings};
-use runner::interface::{Advice, CompileErrors};
+use runner::grading::{self, Build, Event, Graded, Options, ScenarioResult};
+use runner::interface::Advice;
 use runner::processes::block_on;
 use runner::scratch::{Package, Workspace, write_if_changed};
 use runner::stub::{read_if_exists, without_api_path};
@@ -115,31 +115,22 @@ impl<'c> Victim<'c> {
     ///
     /// # Errors
     /// If the course does not build, or if the reader interrupts it.
-    pub fn grade(&self, settings: &Settings, on_event: &dyn Fn(Event)) -> Result<Graded> {
+    pub fn grade(&self, options: &Options, on_event: &dyn Fn(Event)) -> Result<Graded> {
         let (workspace, lock) = self.workspace()?;
-        let (options, package) = (workspace.options(), self.package());
-        let options: Vec<&str> = options.iter().map(String::as_str).collect();
-        let build = build_with(
-            &self.course.root,
-            &package,
-            &options,
-            settings.color,
-            on_event,
-        );
+        let (flags, package) = (workspace.options(), self.package());
+        let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
+        let build = build_with(&self.course.root, &package, &flags, options.color, on_event);
         let build = block_on(build)??;
         drop(lock);
         let suite = match build {
             Build::Ready { suite } => suite,
-            Build::DoesNotCompile { messages } => {
-                // `reset` would replace the reader's solution, not the copy.
-                let found = CompileErrors::of_build(&messages);
-                let messages = match found.advice {
-                    Some(Advice::RestoreContract) => found.errors + CONTRACT_ADVICE,
-                    _ => messages,
-                };
-                return Ok(Graded::DoesNotCompile { messages });
+            Build::DoesNotCompile(mut errors) => {
+                if errors.advice == Some(Advice::RestoreContract) {
+                    errors.advice = Some(Advice::RestoreContractInCopy);
+                }
+                return Ok(Graded::DoesNotCompile(errors));
             }
-            Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+            Build::Broken(errors) => return Err(Error::DoesNotBuild(errors)),
         };
         let Exercise {
             folder, scenarios, ..
@@ -147,10 +138,10 @@ impl<'c> Victim<'c> {
         on_event(Event::Built {
             scenarios: scenarios.len(),
         });
-        let mut results = grading::run_suite(&suite, folder, scenarios, settings, on_event)?;
+        let mut results = grading::run_suite(&suite, folder, scenarios, options, on_event)?;
         // The reader knows what the bug is.
         results.iter_mut().for_each(|result| result.hint.clear());
-        Ok(Graded::Ran(results))
+        Ok(Graded::ran(results))
     }
 
     /// Draws a failure, and returns the path of the picture. `None` if there is none; the story is enough then.
@@ -237,5 +228,3 @@ fn write(path: &Path, text: &str) -> Result<()> {
         .and_then(|()| files::swap(path, text))
         .map_err(|error| Error::system(format!("write `{}`", path.display()), error, advice))
 }
-
-const CONTRACT_ADVICE: &str = "The suite needs the original public names, types and signatures.\n";

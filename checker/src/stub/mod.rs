@@ -14,12 +14,6 @@ use course::model::{Course, Exercise};
 use runner::files;
 use runner::stub::{is_same_code, read_if_exists};
 
-#[doc(hidden)]
-pub use {
-    course::rust_source::markers,
-    runner::stub::{bare, generated, has_code, read, stub_of, stubs_of, without_api_path},
-};
-
 /// What happened to the reader's file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Written {

@@ -205,7 +205,7 @@ pub fn unchecked(file: &Path, error: &Error, out: &mut dyn Write) -> Result<Exit
         "Hand in `{}`. It was created, but not checked against the\nsubmission rules.",
         file.display()
     )?;
-    if matches!(error, Error::DoesNotBuild { .. }) {
+    if matches!(error, Error::DoesNotBuild(_)) {
         writeln!(out, "{FETCH}")?;
     }
     Ok(error.exit())

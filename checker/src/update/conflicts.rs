@@ -8,9 +8,6 @@ use course::diagnostics::source::Source;
 use super::git::Git;
 use super::tree::{Links, names};
 
-#[doc(hidden)]
-pub use runner::conflict_markers::with_advice;
-
 /// What git is in the middle of, and what to do about it.
 pub fn unfinished(root: &Path) -> Option<String> {
     let git = Git::of(root)?;

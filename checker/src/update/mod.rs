@@ -27,9 +27,7 @@ mod suspect;
 mod tree;
 mod version;
 
-#[doc(hidden)]
 pub use customization::migration::migrate;
-#[doc(hidden)]
 pub use follow_up::{changelog, follow_up};
 pub use journal::Journal;
 pub use record::Record;

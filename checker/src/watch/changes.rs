@@ -92,7 +92,6 @@ impl Changes {
     }
 
     /// Watches several folders.
-    #[doc(hidden)]
     pub fn in_folders(folders: Vec<PathBuf>) -> Changes {
         let (sender, signals) = unbounded_channel();
         let handler = move |event: notify::Result<Event>| {

@@ -12,7 +12,7 @@ use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::{
-    Event, ExerciseResult, Optimizer, Options, ScenarioResult, cancellable, exit, grader,
+    Event, Graded, Optimizer, Options, ScenarioResult, cancellable, exit, grader,
 };
 
 /// A task that runs in the background. Dropping it kills the processes it has started.
@@ -36,7 +36,7 @@ pub struct Grading<'c> {
     /// Whether comments or white space have changed since, so that only a pass will be of use.
     pub has_moved_lines: bool,
     pub bar: Bar,
-    job: Job<'c, Result<ExerciseResult>>,
+    job: Job<'c, Result<Graded>>,
     events: UnboundedReceiver<Event>,
     optimizer: &'c Optimizer,
     builds_simulator: bool,
@@ -48,12 +48,12 @@ pub enum Update {
     Failed(Box<ScenarioResult>),
     /// The extended search has begun, or a scenario has stalled or recovered.
     Progressed,
-    Ended(Box<Result<ExerciseResult>>),
+    Ended(Box<Result<Graded>>),
 }
 
 /// Whether every scenario has passed, and no assertion was broken.
-pub fn is_clean_pass(result: &ExerciseResult) -> bool {
-    exit(&result.graded) == Exit::AllPassed && result.assertion.is_none()
+pub fn is_clean_pass(result: &Graded) -> bool {
+    exit(result) == Exit::AllPassed && result.assertion().is_none()
 }
 
 impl<'c> Grader<'c> {
@@ -66,11 +66,11 @@ impl<'c> Grader<'c> {
 
     /// Carries a `pass` over to the saved code, which differs only in comments and white space. It
     /// is built anyway, because even a comment can cause an error, or move a warning.
-    pub fn carry_over(&self, exercise: &'c Exercise, pass: ExerciseResult) -> Grading<'c> {
+    pub fn carry_over(&self, exercise: &'c Exercise, pass: Graded) -> Grading<'c> {
         let (sender, events) = unbounded_channel();
         let grader = self.clone();
         let job = Box::pin(async move {
-            let (root, color) = (&grader.course.root, grader.options.settings.color);
+            let (root, color) = (&grader.course.root, grader.options.color);
             let on_event = |event| drop(sender.send(event));
             if cancellable::builds(root, &exercise.id, color, &on_event).await? {
                 return Ok(pass);
@@ -85,7 +85,7 @@ impl<'c> Grader<'c> {
         exercise: &'c Exercise,
         last: Option<&'c Scenario>,
         events: UnboundedSender<Event>,
-    ) -> Result<ExerciseResult> {
+    ) -> Result<Graded> {
         shared_crates::synchronize_async(self.course, exercise).await?;
         let (root, all) = (&self.course.root, &exercise.scenarios);
         let on_event = |event| drop(events.send(event));
@@ -95,7 +95,7 @@ impl<'c> Grader<'c> {
     fn supervise(
         &self,
         exercise: &'c Exercise,
-        job: Job<'c, Result<ExerciseResult>>,
+        job: Job<'c, Result<Graded>>,
         events: UnboundedReceiver<Event>,
     ) -> Grading<'c> {
         Grading {
@@ -134,7 +134,7 @@ impl Grading<'_> {
     }
 
     /// Runs it to its end. Can be canceled.
-    pub async fn finish(&mut self) -> Result<ExerciseResult> {
+    pub async fn finish(&mut self) -> Result<Graded> {
         loop {
             if let Update::Ended(result) = self.next().await {
                 return *result;

@@ -110,7 +110,7 @@ pub async fn analyze(
     mut options: Options,
 ) -> Analysis {
     options.has_low_priority = true;
-    match cancellable::build(&course.root, &exercise.id, options.settings.color, &|_| {}).await {
+    match cancellable::build(&course.root, &exercise.id, options.color, &|_| {}).await {
         Ok(Build::Ready { suite }) => grader::analyze(&suite, exercise, &failure, &options).await,
         _ => Analysis::default(),
     }

@@ -11,7 +11,7 @@ use crate::progress::{self, Progress};
 use course::error::Result;
 use course::model::{Course, Exercise};
 use runner::cache::{Entry, Key};
-use runner::grading::ExerciseResult;
+use runner::grading::Graded;
 
 /// The gradings of exercises other than the current one.
 pub struct LeftBehind<'c> {
@@ -59,7 +59,7 @@ impl<'c> LeftBehind<'c> {
     }
 
     /// Waits for a grading to end. Can be canceled.
-    pub async fn next(&mut self) -> (Grading<'c>, Result<ExerciseResult>) {
+    pub async fn next(&mut self) -> (Grading<'c>, Result<Graded>) {
         let mut ends = Vec::from_iter(self.running.iter_mut().map(|it| Box::pin(it.finish())));
         let (index, result) = poll_fn(|task| {
             for (index, end) in ends.iter_mut().enumerate() {

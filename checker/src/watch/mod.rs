@@ -89,7 +89,7 @@ fn watch_and_pause(course: &Course, color: Color) -> Result<Exit> {
                     page,
                     ..exercise.clone()
                 };
-                message = Some(match book::show_at(course, &exercise, anchor.as_deref()) {
+                message = Some(match book::show(course, &exercise, anchor.as_deref()) {
                     Ok(message) => message,
                     Err(Error::Interrupted) => return Err(Error::Interrupted),
                     // Such as a no to installing mdBook, which is no error.

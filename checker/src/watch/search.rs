@@ -7,7 +7,7 @@ use tokio::time::timeout;
 
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
-use runner::grading::{self, Build, Options, Scan, ScenarioResult, Settings, cancellable, deep};
+use runner::grading::{self, Build, Options, Scan, ScenarioResult, cancellable, deep};
 
 const VARIABLE: &str = "FAULTLINE_SEARCH_SECONDS";
 
@@ -37,12 +37,12 @@ pub async fn search(
         return None;
     };
     let keeps_prints = Scan::of(&course.root, exercise).prints;
-    let settings = Settings {
+    let options = Options {
         jobs: 1,
         keeps_prints,
-        ..Settings::new(&course.grading)
+        ..Options::new(&course.grading)
     };
-    let mut options = Options::new(settings).checking_assertions();
+    let mut options = options.checking_assertions();
     options.has_low_priority = true;
 
     // The most general scenarios are last, and the time may not be enough for all.

@@ -15,8 +15,7 @@ use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
 
 use super::page::CONTINUED;
 use crate::terminal::plain;
-#[doc(hidden)]
-pub use crate::terminal::size;
+use crate::terminal::size;
 
 /// A terminal that delivers single keys instead of lines. Dropping it restores the terminal, and so does a panic.
 #[derive(Debug)]

@@ -13,14 +13,14 @@ use super::page::{Frame, Page, fold};
 use crate::commands;
 use crate::report::diagnostics::fitted;
 use crate::report::story::{Told, WIDEST};
-use crate::report::{self, Brief, CompilerWarnings, Detail, FullReport, Next};
+use crate::report::{self, Brief, CompilerWarnings, Detail, Next, Report};
 use crate::terminal::plain;
 use course::book::rules::Rule;
 use course::manifest::{Stages, read_stages};
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, ExerciseResult, Graded, Outcome, Scan, ScenarioResult};
-use runner::interface::{restore_advice, unmentioned_requests, with_advice_first};
+use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use runner::interface::{restore_advice, unmentioned_requests};
 use story::text::{count, fit};
 use story::words::uncolored;
 
@@ -36,7 +36,7 @@ pub struct Verdict<'c> {
     /// Known once the code has been built.
     pub compiler_warnings: Option<CompilerWarnings>,
     /// The result of the grading, or why there is none.
-    graded: Option<Result<ExerciseResult, String>>,
+    graded: Option<Result<Graded, String>>,
     /// The first failure that was found. Once the grading has ended: a run that fails although its scenario passes.
     early: Option<ScenarioResult>,
     /// Where such a run comes from.
@@ -160,31 +160,30 @@ impl<'c> Verdict<'c> {
 
     /// Whether the compiler has rejected the code.
     pub fn does_not_compile(&self) -> bool {
-        let is_rejected = |it: &ExerciseResult| matches!(it.graded, Graded::DoesNotCompile { .. });
-        matches!(&self.graded, Some(Ok(result)) if is_rejected(result))
+        matches!(self.graded, Some(Ok(Graded::DoesNotCompile(_))))
     }
 
     /// The result, if it is a pass and no bug has been found beside it.
-    pub fn clean_pass(&self) -> Option<&ExerciseResult> {
+    pub fn clean_pass(&self) -> Option<&Graded> {
         let result = self.graded.as_ref()?.as_ref().ok()?;
         (self.is_pass() && self.failure().is_none()).then_some(result)
     }
 
     /// Takes in the result of the grading.
-    pub fn end(&mut self, graded: Result<ExerciseResult, String>) {
+    pub fn end(&mut self, graded: Result<Graded, String>) {
         self.withdraw_timeout();
         if let Ok(result) = &graded
-            && matches!(result.graded, Graded::Ran(_))
+            && matches!(result, Graded::Ran { .. })
         {
             self.stages = read_stages(self.exercise);
-            self.offer = self.offer(&result.graded);
-            self.assertion.clone_from(&result.assertion);
+            self.offer = self.offer(&result);
+            self.assertion = result.assertion().cloned();
             let report = self.report(result);
             self.debrief = [report::cost_note(&report), report::pass(&report)].concat();
             self.read_warnings();
         }
-        if let Ok(Graded::DoesNotCompile { messages }) = graded.as_ref().map(|it| &it.graded) {
-            self.scan.omit_warnings_in(messages);
+        if let Ok(Graded::DoesNotCompile(errors)) = &graded {
+            self.scan.omit_warnings_in(errors);
         }
         self.graded =
             Some(
@@ -253,8 +252,8 @@ impl<'c> Verdict<'c> {
     }
 
     /// Takes in another grading of the [deferred scenarios](Verdict::deferred_scenarios).
-    pub fn complete(&mut self, again: ExerciseResult) {
-        let (Some(Ok(result)), Graded::Ran(results)) = (&mut self.graded, again.graded) else {
+    pub fn complete(&mut self, again: Graded) {
+        let (Some(Ok(result)), Graded::Ran { results, .. }) = (&mut self.graded, again) else {
             return;
         };
         // Code that is not deterministic gets no second chance.
@@ -309,10 +308,7 @@ impl<'c> Verdict<'c> {
     /// The results of the scenarios, once the grading has ended.
     pub fn results(&self) -> &[ScenarioResult] {
         match &self.graded {
-            Some(Ok(ExerciseResult {
-                graded: Graded::Ran(results),
-                ..
-            })) => results,
+            Some(Ok(Graded::Ran { results, .. })) => results,
             _ => &[],
         }
     }
@@ -366,13 +362,13 @@ impl<'c> Verdict<'c> {
     }
 
     /// A report on `result`.
-    pub fn report<'r>(&'r self, result: &'r ExerciseResult) -> FullReport<'r> {
-        FullReport::new(self.course, self.exercise, result, Next::Watching)
+    pub fn report<'r>(&'r self, result: &'r Graded) -> Report<'r> {
+        Report::new(self.course, self.exercise, result, Next::Watching)
     }
 
     /// The failure that is shown, in this detail.
     pub fn in_full(&self, detail: Detail) -> Option<Vec<String>> {
-        let graded = Graded::Ran(Vec::new()).into();
+        let graded = Graded::ran(Vec::new()).into();
         Some(report::analyzed_failure(
             &self.report(&graded),
             self.failure()?,
@@ -488,11 +484,8 @@ impl<'c> Verdict<'c> {
         let above = [header, &[String::new()], &report::warnings(&self.scan)].concat();
         let skipped = Page::new(&above, width).lines.len();
         let (text, first) = match &self.graded {
-            Some(Ok(ExerciseResult {
-                graded: Graded::DoesNotCompile { messages },
-                ..
-            })) => {
-                let lines = fitted(with_advice_first(messages).trim_end(), width);
+            Some(Ok(Graded::DoesNotCompile(errors))) => {
+                let lines = fitted(errors.with_advice_first().trim_end(), width);
                 let first = lines
                     .iter()
                     .skip(1)
@@ -553,7 +546,7 @@ impl<'c> Verdict<'c> {
         offer.lines().map(str::to_owned).collect()
     }
 
-    fn pass(&self, result: &ExerciseResult, height: usize) -> Vec<String> {
+    fn pass(&self, result: &Graded, height: usize) -> Vec<String> {
         let (report, offer) = (self.report(result), self.offer.clone());
         let (ticks, debrief) = (
             report::other_scenarios(&report, self.results(), None),
@@ -623,11 +616,8 @@ impl<'c> Verdict<'c> {
         let mut parts = match &self.graded {
             None => return vec![format!("Checking {subject}…")],
             Some(Err(_)) => Vec::new(),
-            Some(Ok(ExerciseResult {
-                graded: Graded::DoesNotCompile { messages },
-                ..
-            })) => {
-                let errors = uncolored(messages)
+            Some(Ok(Graded::DoesNotCompile(errors))) => {
+                let errors = uncolored(&errors.errors)
                     .lines()
                     .filter(|line| line.starts_with("error"))
                     .count();

@@ -14,7 +14,7 @@ use std::slice;
 use checker::report::{self, Next, Report};
 use course::model::Edition;
 use runner::grading::grader::grade_built;
-use runner::grading::{self, Event, Graded, Options, Scan};
+use runner::grading::{self, Event, Graded, Scan};
 use runner::processes::block_on;
 use story::timeline::Timeline;
 use story::words::uncolored;
@@ -44,20 +44,24 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
     };
     let plan = formats::json::read_plan(&read(&file("plan.json"))).unwrap();
     let scenarios = slice::from_ref(exercise.scenario(&plan.scenario).unwrap());
-    let mut results = with_suite(exercise, &code, |suite, mut settings| {
-        settings.plan = Some(file("plan.json"));
-        grading::run_suite(suite, &exercise.folder, scenarios, &settings, &|_| {}).unwrap()
+    let mut results = with_suite(exercise, &code, |suite, mut options| {
+        options.plan = Some(file("plan.json"));
+        grading::run_suite(suite, &exercise.folder, scenarios, &options, &|_| {}).unwrap()
     });
     grading::give_hints(exercise, &Scan::default(), &mut results);
 
     let story = grading::story(&results[0].outcome).unwrap();
-    let report = uncolored(&report::text(&Report {
-        root: &root,
-        exercise,
-        graded: &Graded::Ran(results.clone()),
-        edition: Edition::Students,
-        next: Next::Done,
-    }));
+    let report = uncolored(&report::text(
+        &Report {
+            root: &root,
+            exercise,
+            graded: &Graded::ran(results.clone()),
+            edition: Edition::Students,
+            next: Next::Done,
+        },
+        &report::CompilerWarnings::default(),
+        &[],
+    ));
     assert!(report.lines().count() <= 550, "{report}");
     assert!(!report.contains("ctx.assert"), "{report}");
 
@@ -100,13 +104,12 @@ fn two_lost_messages_come_before_a_partition_that_cuts_two() {
         }
     };
     let folder = tempfile::tempdir().unwrap();
-    let result = with_suite(exercise, &code, |suite, settings| {
-        let options = Options::new(settings);
+    let result = with_suite(exercise, &code, |suite, options| {
         let graded = grade_built(folder.path(), exercise, suite, scenarios, &options, &note);
         block_on(graded).unwrap()
     });
 
-    let Graded::Ran(results) = result.graded else {
+    let Graded::Ran { results, .. } = result else {
         panic!("{result:?}");
     };
     let shown = grading::primary_failure(exercise, &results).unwrap();

@@ -11,8 +11,8 @@ fn calls_shown(id: &str, code: &str, tests: &[&str]) -> usize {
     let exercise = exercise(id);
     let scenarios = tests.iter().map(|test| exercise.scenario(test).unwrap());
     let scenarios = Vec::from_iter(scenarios.cloned());
-    let results: Vec<ScenarioResult> = with_suite(exercise, code, |suite, settings| {
-        grading::run_suite(suite, &exercise.folder, &scenarios, &settings, &|_| {}).unwrap()
+    let results: Vec<ScenarioResult> = with_suite(exercise, code, |suite, options| {
+        grading::run_suite(suite, &exercise.folder, &scenarios, &options, &|_| {}).unwrap()
     });
     assert!(
         results

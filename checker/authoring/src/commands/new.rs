@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use crate::scaffold::{Kind, Wanted, scaffold_in};
+use crate::scaffold::{Kind, Wanted, scaffold};
 use checker::cli::{NewArgs, NewKind, ProjectArgs};
 use checker::rename::SELECTION_FILE;
 use course::error::Result;
@@ -27,7 +27,7 @@ pub fn new_with(
     options: &ProjectArgs,
     out: &mut dyn Write,
 ) -> Result<Exit> {
-    let written = scaffold_in(
+    let written = scaffold(
         course,
         options.project.as_deref(),
         &Wanted {

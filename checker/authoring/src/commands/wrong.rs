@@ -34,7 +34,7 @@ pub fn wrong(course: &Course, command: &WrongCommand, out: &mut dyn Write) -> Re
 }
 
 fn add(course: &Course, args: &WrongAddArgs, out: &mut dyn Write) -> Result<Exit> {
-    let (saved, failed, restored) = add::add_with_promises(
+    let (saved, failed, restored) = add::add(
         course,
         &Wanted {
             slug: args.slug.clone(),

@@ -8,7 +8,7 @@ use super::lines::lines;
 use checker::program::meanwhile;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::{Source, TEXT_LIMIT};
-use course::error::{Error, Result};
+use course::error::{BuildErrors, Error, Result};
 use course::inlined::Inlined;
 use course::manifest::debrief::{Costs, Experiments, SUITE};
 use course::manifest::read_experiments;
@@ -17,6 +17,7 @@ use course::recordings::debrief::{Comparison, Design, FILE, columns};
 use course::rust_source::suite;
 use runner::debrief::{self, Suite};
 use runner::grading::{self, Build, Outcome, ScenarioResult};
+use runner::interface::CompileErrors;
 use runner::stub::without_api_path;
 
 const TARGET_ADVICE: &str =
@@ -123,14 +124,17 @@ impl Recorder<'_> {
             &|_| {},
         )? {
             Build::Ready { suite } => Suite::new(self.course, self.exercise, suite),
-            Build::DoesNotCompile { messages } | Build::Broken { messages } => {
-                let messages = messages.replace(grading::CONTRACT_ADVICE, "");
-                return Err(Error::DoesNotBuild {
-                    messages: format!(
+            Build::DoesNotCompile(CompileErrors {
+                errors: messages, ..
+            })
+            | Build::Broken(BuildErrors { messages, .. }) => {
+                return Err(Error::DoesNotBuild(
+                    format!(
                         "In `{SUITE}` of `{}`, with `{name}`:\n{messages}",
                         self.exercise.id
-                    ),
-                });
+                    )
+                    .into(),
+                ));
             }
         };
         let mut design = Design::default();

@@ -55,13 +55,16 @@ pub fn record(
 ) -> Result<Exit> {
     let runs = wanted::wanted(course, exercises)?;
     let built = variants::build(course, needed(course, exercises, &runs)?, Sharing::Batched)?;
-    let refuse = |Rejected { variant, messages }: &Rejected| Error::DoesNotBuild {
-        messages: format!(
-            "In `{}` of `{}`:\n{}",
-            variant.name(),
-            variant.exercise.id,
-            messages.join("\n")
-        ),
+    let refuse = |Rejected { variant, messages }: &Rejected| {
+        Error::DoesNotBuild(
+            format!(
+                "In `{}` of `{}`:\n{}",
+                variant.name(),
+                variant.exercise.id,
+                messages.join("\n")
+            )
+            .into(),
+        )
     };
     let programs = built.iter().map(|built| built.as_ref().map_err(refuse));
     let programs = programs.collect::<Result<Vec<&Program>>>()?;

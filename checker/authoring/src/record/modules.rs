@@ -134,7 +134,7 @@ fn build(course: &Course, modules: &[(&Exercise, Designs)]) -> Result<Vec<Change
     if !output.succeeded {
         let advice = format!("If the target is missing, run `rustup target add {TARGET}`.");
         let messages = format!("{}\n{advice}", output.complaints());
-        return Err(Error::DoesNotBuild { messages });
+        return Err(Error::DoesNotBuild(messages.into()));
     }
     let built = workspace.root.join("target").join(TARGET).join("release");
     let module = |id: &str| compressed(&built.join(format!("{}.wasm", id.replace('-', "_"))));

@@ -111,7 +111,7 @@ impl Recorder<'_> {
                     .remove(0)
                     .result
             }
-            Some(_) => program.run_one(scenario, |settings| settings.seed = seed)?,
+            Some(_) => program.run_one(scenario, |options| options.seed = seed)?,
         };
         if result.outcome != Outcome::Passed {
             return story(&result.outcome)

@@ -56,20 +56,12 @@ pub struct Written {
 }
 
 /// Writes the files of a new exercise and adds it to the course.
+/// With a `project`, the exercise becomes its first or next milestone.
 ///
 /// # Errors
 /// If the name is invalid or taken, or if its chapter does not exist; then nothing is written. If a file cannot be
 /// written, the files created before it stay, and the message names the file.
-pub fn scaffold(course: &Course, wanted: &Wanted) -> Result<Written> {
-    scaffold_in(course, None, wanted)
-}
-
-/// Like [`scaffold`], and makes the exercise the first or next milestone of `project`, if there is one.
-pub(crate) fn scaffold_in(
-    course: &Course,
-    project: Option<&str>,
-    wanted: &Wanted,
-) -> Result<Written> {
+pub fn scaffold(course: &Course, project: Option<&str>, wanted: &Wanted) -> Result<Written> {
     let (chapter, id) = names(course, wanted)?;
     let title = wanted.title.clone().unwrap_or_else(|| title_of(id));
     let names = Names {

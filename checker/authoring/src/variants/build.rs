@@ -236,9 +236,7 @@ fn package<'c>(course: &Course, variant: Variant<'c>, output: &Output) -> Result
         .map(|text| variant.at_home(text));
     let messages: Vec<String> = messages.collect();
     if messages.is_empty() {
-        return Err(Error::DoesNotBuild {
-            messages: output.complaints(),
-        });
+        return Err(Error::DoesNotBuild(output.complaints()));
     }
     Ok(Err(Rejected { variant, messages }))
 }

@@ -22,6 +22,3 @@ pub use self::changed::changed;
 pub use self::program::Program;
 pub(crate) use self::variant::zero_file;
 pub use self::variant::{Kind, Variant, all_patches};
-
-#[doc(hidden)]
-pub use runner::pool::map as side_by_side;

@@ -18,7 +18,7 @@ use formats::notes::Notes;
 use formats::panic_site::PanicSite;
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
-use runner::grading::{Options, Outcome, ScenarioResult, ScenarioRun, Settings, grader};
+use runner::grading::{Options, Outcome, ScenarioResult, ScenarioRun, grader};
 use runner::processes::block_on;
 
 /// How many times longer a suite can be silent here than when a learner waits for it. A proof must not depend on how
@@ -35,8 +35,8 @@ pub struct Program<'c> {
     pub warnings: Vec<String>,
     executable: PathBuf,
     seat: Option<Seat>,
-    settings: Settings,
-    /// The results of the scenarios' own runs with the usual settings.
+    options: Options,
+    /// The results of the scenarios' own runs with the usual options.
     known_own: KnownRuns,
     /// The same after their extended searches.
     known_extended: KnownRuns,
@@ -75,20 +75,20 @@ impl<'c> Program<'c> {
         executable: PathBuf,
         seat: Option<Seat>,
     ) -> Program<'c> {
-        let settings = Settings {
+        let options = Options {
             // Several programs run at the same time instead.
             jobs: 1,
             patience: PATIENCE * course.grading.patience,
             idle: IDLE,
             switch: seat.as_ref().map(|seat| seat.switch),
-            ..Settings::new(&course.grading)
+            ..Options::new(&course.grading)
         };
         Program {
             variant,
             warnings: Vec::new(),
             executable,
             seat,
-            settings,
+            options,
             known_own: KnownRuns::default(),
             known_extended: KnownRuns::default(),
         }
@@ -123,14 +123,14 @@ impl<'c> Program<'c> {
         Ok(runs.into_iter().map(|run| run.result).collect())
     }
 
-    /// Runs scenarios, with the settings that `change` leaves. The results are in the same order.
+    /// Runs scenarios, with the options that `change` leaves. The results are in the same order.
     ///
     /// # Errors
     /// If the reader interrupts it.
     pub fn run(
         &self,
         scenarios: &[Scenario],
-        change: impl FnOnce(&mut Settings),
+        change: impl FnOnce(&mut Options),
     ) -> Result<Vec<ScenarioRun>> {
         let (folder, options) = (&self.variant.exercise.folder, self.changed_options(change));
         let runs = grader::run_all(&self.executable, folder, scenarios, &options, &|_| {});
@@ -141,7 +141,7 @@ impl<'c> Program<'c> {
     pub(crate) fn run_own(
         &self,
         scenarios: &[Scenario],
-        change: impl FnOnce(&mut Settings),
+        change: impl FnOnce(&mut Options),
     ) -> Result<Vec<ScenarioRun>> {
         let (folder, options) = (&self.variant.exercise.folder, self.changed_options(change));
         let runs = grader::run_own(&self.executable, folder, scenarios, &options, &|_| {});
@@ -153,7 +153,7 @@ impl<'c> Program<'c> {
         &self,
         scenarios: &[Scenario],
         own: Vec<ScenarioRun>,
-        change: impl FnOnce(&mut Settings),
+        change: impl FnOnce(&mut Options),
     ) -> Result<Vec<ScenarioRun>> {
         let (folder, options) = (&self.variant.exercise.folder, self.changed_options(change));
         let runs =
@@ -161,10 +161,9 @@ impl<'c> Program<'c> {
         self.wait_for(runs)
     }
 
-    fn changed_options(&self, change: impl FnOnce(&mut Settings)) -> Options {
-        let mut settings = self.settings.clone();
-        change(&mut settings);
-        let options = Options::new(settings);
+    fn changed_options(&self, change: impl FnOnce(&mut Options)) -> Options {
+        let mut options = self.options.clone();
+        change(&mut options);
         // In the recording of a planted bug, an assertion would give away the answer.
         match self.variant.kind {
             super::Kind::Solution | super::Kind::Right => options.checking_assertions(),
@@ -190,7 +189,7 @@ impl<'c> Program<'c> {
             &self.executable,
             self.variant.exercise,
             failure,
-            &Options::new(self.settings.clone()),
+            &self.options,
         ))
     }
 
@@ -201,7 +200,7 @@ impl<'c> Program<'c> {
     pub fn run_one(
         &self,
         scenario: &Scenario,
-        change: impl FnOnce(&mut Settings),
+        change: impl FnOnce(&mut Options),
     ) -> Result<ScenarioResult> {
         Ok(self
             .run(slice::from_ref(scenario), change)?
@@ -230,13 +229,12 @@ impl<'c> Program<'c> {
         patience: Duration,
         limit: Duration,
     ) -> Result<Option<ScenarioRun>> {
-        let settings = Settings {
+        let options = Options {
             shrinks: false,
             patience,
-            ..self.settings.clone()
+            ..self.options.clone()
         };
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
-        let options = Options::new(settings);
         let run = grader::run_own(&self.executable, folder, scenarios, &options, &|_| {});
         let runs = block_on(async { timeout(limit, run).await })?.ok();
         Ok(runs.map(|mut runs| runs.remove(0)))
@@ -258,7 +256,7 @@ impl<'c> Program<'c> {
     pub(crate) fn notes_on(&self, scenario: &Scenario) -> Result<Notes> {
         let run = self.run_unshrunk(scenario, |options| {
             options.skips_extended_search = true;
-            options.settings.seed = Some(1);
+            options.seed = Some(1);
         });
         Ok(run?.notes())
     }
@@ -267,7 +265,6 @@ impl<'c> Program<'c> {
     ///
     /// # Errors
     /// If the reader interrupts it.
-    #[doc(hidden)]
     pub fn run_only(&self, scenario: &Scenario, run_kind: &str) -> Result<ScenarioResult> {
         let run = self.run_unshrunk(scenario, |options| {
             options.run_kind = Some(run_kind.to_owned());
@@ -281,8 +278,8 @@ impl<'c> Program<'c> {
         scenario: &Scenario,
         change: impl FnOnce(&mut Options),
     ) -> Result<ScenarioRun> {
-        let mut options = Options::new(self.settings.clone());
-        options.settings.shrinks = false;
+        let mut options = self.options.clone();
+        options.shrinks = false;
         change(&mut options);
         let (folder, scenarios) = (&self.variant.exercise.folder, slice::from_ref(scenario));
         let runs = grader::run_all(&self.executable, folder, scenarios, &options, &|_| {});
@@ -298,7 +295,7 @@ impl<'c> Program<'c> {
             folder, scenarios, ..
         } = self.variant.exercise;
         // The author repeats what this finds with `cargo test`, which has no extended search.
-        let mut options = Options::new(self.settings.clone());
+        let mut options = self.options.clone();
         options.skips_extended_search = true;
         let rounds = deep::until_failure(&self.executable, folder, scenarios, &options, on_depth);
         let found = block_on(async { timeout(limit, rounds).await })?;

@@ -79,10 +79,10 @@ pub fn traced(
         let json = serde_json::to_vec(plan).map_err(io::Error::from)?;
         fs::write(&plan_file, json).map_err(exchange_failed)?;
     }
-    let result = program.run_one(scenario, |settings| {
-        settings.seed = seed;
-        settings.plan = plan.map(|_| plan_file);
-        settings.trace = Some(trace_file.clone());
+    let result = program.run_one(scenario, |options| {
+        options.seed = seed;
+        options.plan = plan.map(|_| plan_file);
+        options.trace = Some(trace_file.clone());
     })?;
     let trace = serde_json::from_slice(&fs::read(trace_file).unwrap_or_default()).ok();
     Ok((result.outcome, trace))

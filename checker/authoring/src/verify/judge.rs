@@ -8,7 +8,7 @@ use super::check::{Line, failed, line};
 use super::lint::is_deprecation;
 use super::runs::{Fresh, Observed};
 use super::stories;
-use crate::released::{Unused, has_upgrade_advice};
+use super::unused::Unused;
 use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
 use runner::grading::outcome::{Crash, Outcome};
 use runner::grading::{ScenarioResult, ScenarioRun, earned};
@@ -19,25 +19,20 @@ const OPERATIONS: usize = 6;
 /// How many lines of the compiler's messages to show.
 const MESSAGE_LINES: usize = 24;
 
-/// One line per implementation of an exercise.
-///
-/// They share the suite and the contract, and most are made from the solution. So if the solution does not compile, its
-/// errors are not repeated for the others.
-pub fn all(mine: &[(&Built, &Option<Observed>)], is_shrunk: bool) -> Vec<Line> {
-    all_with(mine, is_shrunk, ShortStories::InEveryScenario)
-}
-
 /// Where a wrong implementation must fail with a story that readers can follow.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ShortStories {
+pub enum ShortStories {
     /// In each scenario that its patch names.
     InEveryScenario,
     /// In at least one of them. An author cannot make the simulator shrink a run further.
     InOneScenario,
 }
 
-/// Like [`all`], with a choice of how long stories may be.
-pub(super) fn all_with(
+/// One line per implementation of an exercise.
+///
+/// They share the suite and the contract, and most are made from the solution. So if the solution does not compile, its
+/// errors are not repeated for the others.
+pub fn all(
     mine: &[(&Built, &Option<Observed>)],
     is_shrunk: bool,
     short: ShortStories,
@@ -58,12 +53,9 @@ pub(super) fn all_with(
             {
                 lines.push(wrong_unshrunk(&program.variant, observed))
             }
-            (Ok(program), Some(observed)) => lines.push(judge_with(
-                &program.variant,
-                &program.warnings,
-                observed,
-                short,
-            )),
+            (Ok(program), Some(observed)) => {
+                lines.push(judge(&program.variant, &program.warnings, observed, short))
+            }
             (Ok(_), None) => lines.push(failed(variant_of(built).name(), "its suite was not run")),
             (Err(it), _) if !is_solution(it) && it.messages.iter().all(is_known) => same += 1,
             (Err(rejected), _) => lines.push(does_not_compile(rejected)),
@@ -88,11 +80,7 @@ fn without_place(error: &str) -> String {
 }
 
 /// Judges a variant by its runs.
-pub fn judge(variant: &Variant, warnings: &[String], observed: &Observed) -> Line {
-    judge_with(variant, warnings, observed, ShortStories::InOneScenario)
-}
-
-fn judge_with(
+pub fn judge(
     variant: &Variant,
     warnings: &[String],
     observed: &Observed,
@@ -136,8 +124,7 @@ pub fn does_not_compile(Rejected { variant, messages }: &Rejected) -> Line {
 
 fn shortened(messages: &str) -> String {
     let lines: Vec<&str> = messages.lines().collect();
-    // The edit for outdated code comes after the error.
-    if lines.len() <= MESSAGE_LINES || has_upgrade_advice(messages) {
+    if lines.len() <= MESSAGE_LINES {
         return messages.to_owned();
     }
     format!(

@@ -25,6 +25,7 @@ mod silence;
 mod sources;
 pub mod standard;
 mod stories;
+mod unused;
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -186,7 +187,7 @@ fn check_programs(
         } else {
             ShortStories::InOneScenario
         };
-        lines.extend(judge::all_with(&mine, stories, short));
+        lines.extend(judge::all(&mine, stories, short));
         warnings.extend(judge::unstated_promises(&mine));
         if stories {
             let programs: Vec<&Program> = mine.iter().flat_map(|(built, _)| *built).collect();

@@ -43,7 +43,7 @@ pub fn observe_unshrunk(program: &Program) -> Result<Observed> {
     }
     let scenarios = program.variant.scenarios();
     Ok(Observed {
-        first: program.run(&scenarios, |settings| settings.shrinks = false)?,
+        first: program.run(&scenarios, |options| options.shrinks = false)?,
         again: Vec::new(),
         fresh: None,
     })
@@ -82,9 +82,7 @@ pub fn observe(program: &Program) -> Result<Observed> {
         observed.again.retain(|run| !own.contains(run));
 
         let secret = grading::fresh_secret()?;
-        let runs = program.run(&scenarios, |settings| {
-            settings.secret = Some(secret.clone())
-        })?;
+        let runs = program.run(&scenarios, |options| options.secret = Some(secret.clone()))?;
         observed.fresh = Some(Fresh { secret, runs });
     }
     Ok(observed)

@@ -152,7 +152,7 @@ pub fn run(
         let exercise = solution.variant.exercise;
         writeln!(out, "{}", exercise.id.bold())?;
         let solved = pool::map(&exercise.scenarios, |scenario| {
-            solution.run_one(scenario, |settings| settings.shrinks = false)
+            solution.run_one(scenario, |options| options.shrinks = false)
         })?;
         let searched = pool::map(wrong, |program| best_search(program, &solved, secrets))?;
         for (program, search) in wrong.iter().zip(searched) {
@@ -216,9 +216,9 @@ fn best_search(
     secrets: u32,
 ) -> Result<Option<Search>> {
     let run = |scenario: &Scenario, secret: u32| {
-        program.run_one(scenario, |settings| {
-            settings.shrinks = false;
-            settings.secret = Some(format!("secret {secret}"));
+        program.run_one(scenario, |options| {
+            options.shrinks = false;
+            options.secret = Some(format!("secret {secret}"));
         })
     };
     let mut searches = Vec::new();

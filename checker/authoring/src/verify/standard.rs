@@ -8,17 +8,16 @@ use crate::variants::{self, Kind, Program, Variant};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::{ScenarioResult, ScenarioRun, Settings};
+use runner::grading::{Options, ScenarioResult, ScenarioRun};
 use runner::pool;
 
 /// The scenarios that have the standard runs. Only those report on their extended search.
 ///
 /// # Errors
 /// If the reader interrupts it.
-#[doc(hidden)]
 pub fn standard_scenarios(solution: &Program) -> Result<Vec<Scenario>> {
     let scenarios = &solution.variant.exercise.scenarios;
-    let runs = solution.run_own(scenarios, |settings| settings.shrinks = false)?;
+    let runs = solution.run_own(scenarios, |options| options.shrinks = false)?;
 
     // A failure has no such report, and must not be hidden.
     let may_be_standard = |run: &ScenarioRun| run.search_note().is_some() || !run.has_passed();
@@ -64,9 +63,9 @@ fn first_failure(
     scenarios: &[Scenario],
     secret: Option<&str>,
 ) -> Result<Option<ScenarioResult>> {
-    let change = |settings: &mut Settings| {
-        settings.shrinks = false;
-        settings.secret = secret.map(str::to_owned);
+    let change = |options: &mut Options| {
+        options.shrinks = false;
+        options.secret = secret.map(str::to_owned);
     };
     let is_failure = |run: &ScenarioRun| match program.variant.patch() {
         Some(_) => !matches!(caught(&run.result.outcome), Caught::Not),

@@ -70,23 +70,15 @@ pub enum Saved {
 }
 
 /// The promise that failed in each scenario, by the name of its test.
-pub(crate) type FailedPromises = BTreeMap<String, String>;
+pub type FailedPromises = BTreeMap<String, String>;
 
 /// Runs every scenario on an edited solution, and saves the edit as a patch if a scenario catches it. Then restores the
 /// solution, and returns its name, unless a copy was edited.
+/// Also returns what failed, which the author can compare with `--breaks`.
 ///
 /// # Errors
 /// If there is no edit, if the slug is taken or invalid, or if cargo or git cannot be used.
-pub fn add(course: &Course, wanted: &Wanted) -> Result<(Saved, Option<String>)> {
-    let (saved, _, restored) = add_with_promises(course, wanted)?;
-    Ok((saved, restored))
-}
-
-/// Like [`add()`], and also returns what failed, which the author can compare with `--breaks`.
-pub(crate) fn add_with_promises(
-    course: &Course,
-    wanted: &Wanted,
-) -> Result<(Saved, FailedPromises, Option<String>)> {
+pub fn add(course: &Course, wanted: &Wanted) -> Result<(Saved, FailedPromises, Option<String>)> {
     let edit = Edit::find(course, wanted)?;
     let path = edit
         .exercise
@@ -108,7 +100,7 @@ pub(crate) fn add_with_promises(
     let breaks = breaks.map_or_else(String::new, |words| format!("Breaks: {}\n", plain(words)));
     let design = edit.design.as_ref();
     let design = design.map_or_else(String::new, |name| format!("Design: {name}\n"));
-    let (saved, failed) = save_with_promises(course, &bug, &|caught_by| {
+    let (saved, failed) = save(course, &bug, &|caught_by| {
         header(&wanted.bug, caught_by) + &breaks + &design
     })?;
     let restored = match (&saved, &edit.committed) {
@@ -123,11 +115,7 @@ pub(crate) fn add_with_promises(
 ///
 /// # Errors
 /// If cargo cannot be used, or the patch cannot be written.
-pub fn save(course: &Course, bug: &Bug, header_for: &dyn Fn(&[&str]) -> String) -> Result<Saved> {
-    save_with_promises(course, bug, header_for).map(|(saved, _)| saved)
-}
-
-fn save_with_promises(
+pub fn save(
     course: &Course,
     bug: &Bug,
     header_for: &dyn Fn(&[&str]) -> String,
@@ -185,7 +173,7 @@ fn save_with_promises(
         kind: Kind::Wrong(patch),
         ..program.variant
     };
-    let line = judge::judge(&saved, &[], &observed);
+    let line = judge::judge(&saved, &[], &observed, judge::ShortStories::InOneScenario);
     history::keep(course, exercise, &solution_file, bug.solution)?;
     let written = Saved::Written {
         backed_up: history::replace(course, exercise, bug.path, &text)?,

@@ -148,7 +148,7 @@ impl Draft<'_> {
             solution,
             code: &carried.text,
         };
-        let saved = add::save(self.course, &bug, &|caught_by| {
+        let (saved, _) = add::save(self.course, &bug, &|caught_by| {
             header(&self.patch, caught_by)
         })?;
         if let Saved::Written { .. } = saved {

@@ -263,12 +263,13 @@ fn parse(case: &Case) -> Result<Verdict, String> {
 }
 
 /// A file that can be read can be written, and then says the same.
-fn edit_keeps(source: &Source, mut read: progress::Progress) -> Result<(), String> {
+fn edit_keeps(source: &Source, before: progress::Progress) -> Result<(), String> {
+    let mut read = before.clone();
     read.exercises
         .entry("tripling".to_owned())
         .or_default()
         .attempts += 1;
-    let edited = progress::edit(&source.text, &read)
+    let edited = progress::edit(&source.text, &before, &read)
         .map_err(|error| format!("it cannot be edited: {error}"))?;
     match progress::parse(&Source::new("edited", &edited)) {
         Ok(again) if again == read => Ok(()),

@@ -7,7 +7,7 @@ use std::error::Error;
 use std::path::PathBuf;
 use std::{env, fs};
 
-use class::report::{csv, gradescope, html, junit, students, submissions};
+use class::report::{Unassigned, csv, gradescope, html, junit, students, submissions};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = env::args().skip(1);
@@ -16,10 +16,19 @@ fn main() -> Result<(), Box<dyn Error>> {
     let lines = sample::lines(number);
     let about = sample::about(number);
     fs::create_dir_all(folder.join("gradescope"))?;
-    fs::write(folder.join("class.html"), html(&lines, &about))?;
-    fs::write(folder.join("class.xml"), junit(&lines, &about))?;
+    fs::write(
+        folder.join("class.html"),
+        html(&lines, &about, Unassigned::default()),
+    )?;
+    fs::write(
+        folder.join("class.xml"),
+        junit(&lines, &about, Unassigned::default()),
+    )?;
     fs::write(folder.join("class.csv"), csv(&lines, &about))?;
-    fs::write(folder.join("submissions.csv"), submissions(&lines, &about))?;
+    fs::write(
+        folder.join("submissions.csv"),
+        submissions(&lines, &about, Unassigned::default()),
+    )?;
     for (index, (_, lines)) in students(&lines).enumerate() {
         let file = folder.join("gradescope").join(format!("{index}.json"));
         fs::write(file, gradescope(lines, &about))?;

@@ -40,7 +40,7 @@ pub fn dry_run(
 
         let is_unclear = |found: &Found| {
             matches!(found.taken, Taken::Unclear(_) | Taken::Unreadable(_))
-                || found.has_doubled_module()
+                || found.has_doubled_module
         };
         unclear += u64::from(found.iter().any(is_unclear));
         if found.iter().all(Found::is_nothing) {

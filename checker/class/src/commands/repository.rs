@@ -35,14 +35,18 @@ pub fn repository(
     for &milestone in &project.milestones {
         out.flush()?;
         let result = repository::grade(course, milestone)?;
-        let suite = match result.graded {
-            Graded::Ran(scenarios) => SuiteResult {
+        let suite = match result {
+            Graded::Ran {
+                results: scenarios,
+                cost_notes,
+                ..
+            } => SuiteResult {
                 milestone,
-                is_cut_short: result.cost_notes.is_cut_short(),
+                is_cut_short: cost_notes.is_cut_short(),
                 scenarios,
             },
-            Graded::DoesNotCompile { messages } => {
-                writeln!(out, "{}\n", messages.trim_end())?;
+            Graded::DoesNotCompile(errors) => {
+                writeln!(out, "{}\n", errors.to_string().trim_end())?;
                 writeln!(
                     out,
                     "✗ {} does not compile, so nothing was written.",
@@ -80,7 +84,7 @@ pub fn repository(
 
     writeln!(out, "\n{}", summary(&project, &suites, folder).join("\n"))?;
     let scenarios = suites.into_iter().flat_map(|it| it.scenarios);
-    Ok(runner::grading::exit(&Graded::Ran(scenarios.collect())))
+    Ok(runner::grading::exit(&Graded::ran(scenarios.collect())))
 }
 
 fn last_milestone<'c>(course: &'c Course, names: &[String]) -> Result<&'c Exercise> {

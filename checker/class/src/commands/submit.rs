@@ -147,7 +147,7 @@ fn check(
             writeln!(
                 out,
                 "{}\n✗ {id} would not compile when graded",
-                runner::outdated::with_advice(messages).trim_end()
+                runner::conflict_markers::with_advice(messages).trim_end()
             )?;
             Exit::DoesNotCompile
         }

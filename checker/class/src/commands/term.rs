@@ -154,7 +154,7 @@ impl<'a> Term<'a> {
                 decisions: &self.decisions,
                 students,
             };
-            roster.fill_except(&self.doubts, &unmatched, results, self.folder, out)?;
+            roster.fill(&self.doubts, &unmatched, results, self.folder, out)?;
         }
         let is_meant = |line: &&Line| {
             students.is_none_or(|all| all.contains(&*line.student))
@@ -168,7 +168,7 @@ impl<'a> Term<'a> {
             unmatched: &unmatched,
             ungraded: &self.ungraded,
         };
-        if let Some(copy) = write::write_with(&lines, &about, unassigned, self.folder)? {
+        if let Some(copy) = write::write(&lines, &about, unassigned, self.folder)? {
             let edited = format!(
                 "grades.csv had been edited, and has been regenerated. Your version is `{}`. To change points permanently, use `grade decide`.",
                 copy.display()

@@ -174,6 +174,8 @@ impl KeptAttempt {
             path: self.path.clone(),
             is_stub: self.is_stub,
             doubt: self.doubt.clone(),
+            // Only a dry run asks, and it reads the submissions themselves.
+            has_doubled_module: false,
             backup: self.backup.clone(),
             ignored: self.ignored.clone(),
             remarks: self.remarks.clone(),
@@ -203,7 +205,7 @@ impl KeptAttempt {
     }
 
     pub fn is_late(&self, deadline: &Deadline) -> Option<bool> {
-        deadline.is_late_at(self.sender.as_ref()?, self.origin.utc_offset.as_deref())
+        deadline.is_late(self.sender.as_ref()?, self.origin.utc_offset.as_deref())
     }
 
     pub fn is_too_late(&self, deadline: &Deadline) -> bool {

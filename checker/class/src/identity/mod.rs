@@ -19,14 +19,9 @@ pub use directory::{Directory, Fits};
 pub use enrolled::{Enrolled, Listed};
 pub use name::folded;
 
-// Released paths.
-#[doc(hidden)]
-pub use crate::register::{Claim, Member, Register, Seat};
-
 /// What an id is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Kind {
     /// What a platform calls the student in its downloads.
     Account(Platform),

@@ -139,7 +139,7 @@ mod tests {
         let report = Report {
             root: &COURSE.root,
             exercise: course::select(&COURSE, "primary-backup").unwrap(),
-            graded: &Graded::Ran(Vec::new()),
+            graded: &Graded::ran(Vec::new()),
             edition: COURSE.edition,
             next: Next::Elsewhere,
         };

@@ -90,7 +90,7 @@ pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Fin
     }
     let is_early = |one: &Examined| one.is_early && one.result.points == 0;
     let has_regressed = results.iter().any(is_regression) || examined.iter().any(is_early);
-    let graded = Graded::Ran(results);
+    let graded = Graded::ran(results);
     let report = Report {
         root: &course.root,
         exercise,

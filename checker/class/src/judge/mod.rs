@@ -36,13 +36,9 @@ use course::inlined::Inlined;
 use course::model::{self, Course, Exercise};
 use runner::grading::grader::{run_extended, run_own};
 use runner::grading::outcome::{Kind, Outcome};
-use runner::grading::{Launch, Options, ScenarioRun, Settings};
+use runner::grading::{Launch, Options, ScenarioRun};
 use runner::processes::block_on;
 use runner::stub::{stub_of, without_api_path};
-
-// Released paths.
-#[doc(hidden)]
-pub use Grader as Desk;
 
 /// The limit on processor time for one scenario, in seconds.
 const PROCESSOR: u64 = 1_800;
@@ -265,7 +261,7 @@ impl<'c> Grader<'c> {
                 Ok(found(self.course, task.exercise, &examined))
             }
             Err(Stop::Failed(messages) | Stop::Exhausted(messages)) => {
-                let messages = runner::outdated::with_advice(messages);
+                let messages = runner::conflict_markers::with_advice(messages);
                 Ok(Finding::DoesNotCompile { messages })
             }
             Err(Stop::Refused(reason)) => Ok(Finding::Refused { reason }),
@@ -416,13 +412,12 @@ impl<'c> Grader<'c> {
         scenario: &model::Scenario,
         search: &Search,
     ) -> Result<ScenarioRun> {
-        let settings = Settings {
+        let options = Options {
             secret: search.secret.clone(),
             is_thorough: search.is_thorough,
-            ..self.settings(&program.suite, seconds)
+            ..self.options(&program.suite, seconds)
         };
         let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
-        let options = Options::new(settings);
         Ok(block_on(run_own(suite, folder, scenarios, &options, &|_| {}))?.remove(0))
     }
 
@@ -435,7 +430,7 @@ impl<'c> Grader<'c> {
         own: ScenarioRun,
     ) -> Result<ScenarioRun> {
         let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
-        let mut options = Options::new(self.settings(suite, seconds));
+        let mut options = self.options(suite, seconds);
         // The system limits only single processes.
         let limit = Duration::from_secs(PROCESSOR.min(EXTENDED_SEARCH_FACTOR * seconds));
         options.extended_search_limit = Some(limit);
@@ -445,8 +440,8 @@ impl<'c> Grader<'c> {
     }
 
     /// `seconds` is the limit on processor time.
-    fn settings(&self, suite: &Path, seconds: u64) -> Settings {
-        let settings = Settings::new(&self.course.grading);
+    fn options(&self, suite: &Path, seconds: u64) -> Options {
+        let options = Options::new(&self.course.grading);
         let confinement = Confinement {
             level: self.level,
             purpose: Purpose::Compute,
@@ -455,17 +450,17 @@ impl<'c> Grader<'c> {
             write: Vec::new(),
             limits: Limits {
                 processor: seconds,
-                memory: settings.memory.saturating_mul(4),
+                memory: options.memory.saturating_mul(4),
                 // The record is the only file that it can write.
                 file: 512 << 20,
                 files: 32,
             },
         };
-        Settings {
+        Options {
             jobs: 1,
-            sleep: Some(settings.patience * SLEEP),
+            sleep: Some(options.patience * SLEEP),
             launch: Launch::Confined(Arc::new(confinement)),
-            ..settings
+            ..options
         }
     }
 }
@@ -475,10 +470,10 @@ pub fn course_fault(stop: Stop) -> Error {
     match stop {
         Stop::System(error) => error,
         Stop::Failed(messages) if machine::is_cleared(&messages) => {
-            let messages = runner::outdated::with_advice(messages);
-            Error::DoesNotBuild { messages }
+            let messages = runner::conflict_markers::with_advice(messages);
+            Error::DoesNotBuild(messages.into())
         }
-        Stop::Refused(messages) => Error::DoesNotBuild { messages },
+        Stop::Refused(messages) => Error::DoesNotBuild(messages.into()),
         stop => machine::fault("build the course's own code", stop.words()),
     }
 }

@@ -8,7 +8,7 @@ use super::{Grader, Task, scratch};
 use crate::compile::Stop;
 use crate::submission::Work;
 use course::error::Result;
-use runner::grading::{self, Settings};
+use runner::grading::{self, Options};
 
 /// A run, and how to repeat it.
 pub(crate) struct Sampled {
@@ -38,13 +38,13 @@ impl Grader<'_> {
         let mut runs = Vec::new();
         for scenario in &task.exercise.scenarios {
             for seed in seeds.clone() {
-                let settings = Settings {
+                let options = Options {
                     seed: Some(seed),
-                    ..self.settings(&program.suite, super::PROCESSOR)
+                    ..self.options(&program.suite, super::PROCESSOR)
                 };
                 // Code that never returns takes long to give up on, and would do so with the next seed, too.
                 let Some(run) =
-                    grading::sample(&program.suite, &program.folder, &scenario.test, &settings)?
+                    grading::sample(&program.suite, &program.folder, &scenario.test, &options)?
                 else {
                     break;
                 };

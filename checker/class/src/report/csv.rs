@@ -58,16 +58,7 @@ pub fn csv(lines: &[Line], about: &About) -> String {
 }
 
 /// One row per line: who handed in what. It begins with a byte order mark, without which Excel garbles accents.
-pub fn submissions(lines: &[Line], about: &About) -> String {
-    submissions_with(lines, about, Unassigned::default())
-}
-
-/// Like [`submissions`], and gives the reason why a line is unmatched.
-pub(crate) fn submissions_with(
-    lines: &[Line],
-    about: &About,
-    unassigned: Unassigned<'_>,
-) -> String {
+pub fn submissions(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String {
     let header = "student name id exercise points possible status attempt late file graded reason utc-offset";
     let row = |line: &Line| {
         let sender = line.sender.as_ref();

@@ -15,12 +15,7 @@ use checker::report::junit::{Element, Mark, Suite, document};
 ///
 /// A scenario that failed is a `failure`. Work that could not be judged (refused, does not compile, no verdict) is an
 /// `error`. Work that was not handed in is `skipped`. Points are properties of the suite, in total and per scenario.
-pub fn junit(lines: &[Line], about: &About) -> String {
-    junit_with(lines, about, Unassigned::default())
-}
-
-/// Like [`junit`], with one more `error` in each suite whose work reaches no student.
-pub(crate) fn junit_with(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String {
+pub fn junit(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String {
     let mut suites = Vec::new();
     for (student, lines) in super::students(lines) {
         let student = name(student);

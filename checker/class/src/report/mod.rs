@@ -21,15 +21,12 @@ use super::line::Line;
 use crate::unmatched::Unmatched;
 
 pub use about::{About, Asked, Check};
-pub(crate) use csv::submissions_with;
 pub use csv::{csv, submissions};
 pub use feedback::feedback;
 pub(crate) use feedback::page;
 pub use gradescope::gradescope;
 pub use html::html;
-pub(crate) use html::html_with;
 pub use junit::junit;
-pub(crate) use junit::junit_with;
 
 /// The format of the reports, for those that can contain it. It increases when something in them is renamed, removed or
 /// gets another meaning.
@@ -38,7 +35,8 @@ pub const FORMAT: u32 = 1;
 /// The work that counts for no student. Only the instructor's reports show it, because its hints
 /// name other students.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Unassigned<'a> {
+pub struct Unassigned<'a> {
+    /// The results that match no student.
     pub unmatched: &'a [Unmatched],
     /// The paths of this run's hand-ins that have no owner, and therefore no line.
     pub ungraded: &'a [String],

@@ -161,7 +161,7 @@ fn every_finding_in_gradescope() {
 
 #[test]
 fn every_finding_in_junit() {
-    assert_snapshot!("junit", junit(&class(), &about(4)));
+    assert_snapshot!("junit", junit(&class(), &about(4), Unassigned::default()));
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn late(finding: Finding) -> Line {
 fn every_finding_in_the_list_of_submissions() {
     let mut lines = class();
     lines.push(late(ran([("passed", ""), ("passed", "")])));
-    let text = submissions(&lines, &about(5));
+    let text = submissions(&lines, &about(5), Unassigned::default());
     let text = text.strip_prefix('\u{feff}').unwrap();
     assert_snapshot!("submissions", text.replace("\r\n", "\n"));
 }
@@ -200,9 +200,9 @@ fn feedback_and_page_show_the_file_and_lateness() {
     let lines = [late(ran([("passed", ""), ("passed", "")]))];
     let feedback = gradescope(&lines, &about(1));
     assert!(feedback.contains("6/6 points\\n  file: =work/lib (1).rs\\n  handed in late"));
-    let page = html(&lines, &about(1));
+    let page = html(&lines, &about(1), Unassigned::default());
     assert!(page.contains("solved · late") && page.contains("File: <code>=work/lib (1).rs"));
-    assert!(!html(&class(), &about(4)).contains("· late"));
+    assert!(!html(&class(), &about(4), Unassigned::default()).contains("· late"));
 }
 
 #[test]
@@ -216,8 +216,8 @@ fn an_unclear_file_is_not_a_zero() {
         assert!(!output.contains("0/6"));
     }
     assert!(csv(&lines, &about).ends_with("_1003,,,\r\n"));
-    assert!(submissions(&lines, &about).contains(",hash-ring,,6,unclear,"));
-    let page = html(&lines, &about);
+    assert!(submissions(&lines, &about, Unassigned::default()).contains(",hash-ring,,6,unclear,"));
+    let page = html(&lines, &about, Unassigned::default());
     assert!(page.contains("<h3>Unclear") && !page.contains("The next run will grade"));
 }
 
@@ -232,19 +232,19 @@ fn body(page: &str) -> &str {
 fn every_finding_on_the_page() {
     assert_snapshot!(
         "html",
-        body(&html(&class(), &about(4))).replace("><", ">\n<")
+        body(&html(&class(), &about(4), Unassigned::default())).replace("><", ">\n<")
     );
 }
 
 #[test]
 fn what_is_not_the_whole_class_says_so() {
     let lines = class();
-    let page = html(&lines[1..], &about(7));
+    let page = html(&lines[1..], &about(7), Unassigned::default());
     assert!(page.contains("there are no results for 3 students. Merge all shards"));
     // A term's gradebook has gaps even if nothing went wrong.
-    let page = html(&lines[1..], &about(4));
+    let page = html(&lines[1..], &about(4), Unassigned::default());
     assert!(page.contains("There is no result in 1 cell") && !page.contains("Merge all shards"));
-    assert!(html(&[], &about(0)).contains("<p>Nothing.</p>"));
+    assert!(html(&[], &about(0), Unassigned::default()).contains("<p>Nothing.</p>"));
     assert!(csv(&lines[1..], &about(7)).contains("\nada,2,,2\r\n"));
 }
 
@@ -255,7 +255,7 @@ fn those_who_copied_are_on_the_page_as_a_group() {
         line.fingerprint = (0..100).collect();
     }
     lines[0].basis.file = Some("another".to_owned());
-    let page = html(&lines, &about(4));
+    let page = html(&lines, &about(4), Unassigned::default());
     assert!(
         page.contains("<h3>Similar <small>2</small></h3>"),
         "{}",
@@ -279,7 +279,7 @@ fn assert_harmless(text: &str) {
 #[test]
 fn nothing_that_a_submission_says_becomes_markup() {
     let (lines, about) = (sample::lines(40), sample::about(40));
-    let page = html(&lines, &about);
+    let page = html(&lines, &about, Unassigned::default());
     assert_harmless(&page);
     assert_eq!(page.matches("<script").count(), 1);
     assert!(page.contains("&lt;script&gt;alert(1)&lt;/script&gt;"));
@@ -298,9 +298,9 @@ fn nothing_that_a_submission_says_becomes_markup() {
     }
     assert_eq!(open, [""; 0]);
 
-    assert_harmless(&junit(&lines, &about));
+    assert_harmless(&junit(&lines, &about, Unassigned::default()));
     assert_harmless(&csv(&lines, &about));
-    assert_harmless(&submissions(&lines, &about));
+    assert_harmless(&submissions(&lines, &about, Unassigned::default()));
     for (_, lines) in students(&lines) {
         assert_harmless(&gradescope(lines, &about));
     }
@@ -317,8 +317,8 @@ fn a_message_of_a_megabyte_is_cut() {
     let about = about(1);
     let note = "more bytes left out]";
     for text in [
-        html(&lines, &about),
-        junit(&lines, &about),
+        html(&lines, &about, Unassigned::default()),
+        junit(&lines, &about, Unassigned::default()),
         gradescope(&lines, &about),
     ] {
         assert!(
@@ -337,7 +337,7 @@ fn a_message_of_a_megabyte_is_cut() {
             )
         })
         .collect();
-    let page = html(&many, &about);
+    let page = html(&many, &about, Unassigned::default());
     assert!(
         page.contains("Omitted because the page is full.") && page.len() < 28 << 20,
         "{}",
@@ -348,17 +348,22 @@ fn a_message_of_a_megabyte_is_cut() {
 #[test]
 fn the_same_lines_give_the_same_bytes() {
     let (lines, about) = (sample::lines(20), sample::about(20));
-    for report in [html, junit, csv, submissions] {
+    for report in [html, junit, submissions] {
         assert_eq!(
-            report(&lines, &about),
-            report(&lines.clone(), &about.clone())
+            report(&lines, &about, Unassigned::default()),
+            report(&lines.clone(), &about.clone(), Unassigned::default())
         );
     }
+    assert_eq!(csv(&lines, &about), csv(&lines.clone(), &about.clone()));
 }
 
 #[test]
 fn junit_is_xml_and_counts_what_it_says() {
-    let text = junit(&sample::lines(40), &sample::about(40));
+    let text = junit(
+        &sample::lines(40),
+        &sample::about(40),
+        Unassigned::default(),
+    );
     let mut reader = quick_xml::Reader::from_str(&text);
     loop {
         match reader.read_event().unwrap() {

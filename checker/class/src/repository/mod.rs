@@ -4,6 +4,7 @@
 
 mod cluster;
 mod contracts;
+mod course_advice;
 mod crates;
 mod destination;
 mod manifest;

@@ -7,9 +7,7 @@ use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::Figure;
 use runner::debrief::{self, Suite};
-use runner::grading::{
-    Build, ExerciseResult, Options, Outcome, ScenarioResult, Settings, grade_exercise,
-};
+use runner::grading::{Build, Graded, Options, Outcome, ScenarioResult, grade_exercise};
 
 /// The results of one milestone's suite.
 pub struct SuiteResult<'c> {
@@ -47,13 +45,12 @@ impl SuiteResult<'_> {
 }
 
 /// Makes the same runs as `cargo test`, which does not know the course's number of seeds.
-pub fn grade(course: &Course, milestone: &Exercise) -> Result<ExerciseResult> {
-    let settings = Settings {
+pub fn grade(course: &Course, milestone: &Exercise) -> Result<Graded> {
+    let options = Options {
         seeds: None,
-        ..Settings::new(&course.grading)
+        skips_extended_search: true,
+        ..Options::new(&course.grading)
     };
-    let mut options = Options::new(settings);
-    options.skips_extended_search = true;
 
     let bar = Bar::new();
     let on_event = |event| bar.take_in(&event);
@@ -79,8 +76,8 @@ impl Measurements {
         let suite =
             match debrief::build(course, milestone, None, false, &|event| bar.take_in(&event))? {
                 Build::Ready { suite } => Suite::new(course, milestone, suite),
-                Build::DoesNotCompile { .. } => return Ok(measurements),
-                Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+                Build::DoesNotCompile(_) => return Ok(measurements),
+                Build::Broken(errors) => return Err(Error::DoesNotBuild(errors)),
             };
 
         if experiments.costs.is_some() {

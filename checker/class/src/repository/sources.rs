@@ -12,8 +12,8 @@ use course::rust_source::declarations::{Place, declarations};
 use course::rust_source::modules::{joined, named};
 use walkdir::{DirEntry, WalkDir};
 
+use super::course_advice::without_course_advice;
 use super::project::{Project, crate_name, supplied_path};
-use crate::released::without_course_advice;
 
 /// The suites, the adapter for `live`, and the course's licenses, by their paths in the repository.
 pub fn supplied(project: &Project) -> Result<Files> {

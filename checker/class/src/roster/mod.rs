@@ -61,7 +61,7 @@ pub struct Results<'a> {
 
 /// Why a result has points that may not be the student's grade.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Doubt {
+pub enum Doubt {
     /// An attempt may count that was not kept.
     NeedsDownload,
     /// The result does not follow the current decisions yet.
@@ -71,7 +71,7 @@ pub(crate) enum Doubt {
 }
 
 /// The results that must not be imported yet.
-pub(crate) type Doubts = BTreeMap<Cell, Doubt>;
+pub type Doubts = BTreeMap<Cell, Doubt>;
 
 impl Roster {
     /// Its students.
@@ -113,16 +113,12 @@ impl Roster {
     }
 
     /// Writes [`IMPORT`] into `folder`, remembers the students there, and prints who needs attention.
+    /// The cells of doubtful results stay as they were exported, and absent students are pointed
+    /// to the unmatched work.
     ///
     /// # Errors
     /// I/O errors.
-    pub fn fill(&self, results: Results<'_>, folder: &Path, out: &mut dyn Write) -> Result<()> {
-        self.fill_except(&Doubts::new(), &[], results, folder, out)
-    }
-
-    /// Like [`Roster::fill`], but leaves the cells of doubtful results as they were exported,
-    /// and points from absent students to the unmatched work.
-    pub(crate) fn fill_except(
+    pub fn fill(
         &self,
         doubts: &Doubts,
         unmatched: &[Unmatched],

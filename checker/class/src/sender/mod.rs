@@ -49,7 +49,6 @@ impl Sender {
 /// A learning platform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Platform {
     /// Canvas.
     Canvas,

@@ -55,7 +55,7 @@ impl Attempt {
     }
 
     fn is_late(&self, deadline: &Deadline) -> Option<bool> {
-        deadline.is_late_at(self.sender.as_ref()?, self.origin.utc_offset.as_deref())
+        deadline.is_late(self.sender.as_ref()?, self.origin.utc_offset.as_deref())
     }
 
     fn is_joined_by(&self, other: &Attempt) -> bool {
@@ -382,6 +382,7 @@ fn counting(attempts: impl Iterator<Item = Found>, deadline: &Deadline) -> Found
         None if deadline.is_strict => {
             latest.taken = Taken::Refused(TOO_LATE.to_owned());
             (latest.doubt, latest.backup) = (None, None);
+            latest.has_doubled_module = false;
         }
         None => {}
     }

@@ -132,16 +132,6 @@ impl Submissions {
         })
     }
 
-    /// The released name of [`Submissions::discover`].
-    #[doc(hidden)]
-    pub fn call(
-        paths: &[PathBuf],
-        finder: &Finder<'_>,
-        reading: Reading<'_>,
-    ) -> Result<Submissions> {
-        Submissions::discover(paths, finder, reading)
-    }
-
     /// Each student's deadline for each exercise.
     pub(crate) fn deadlines(&self) -> impl Iterator<Item = &Deadline> {
         let submissions = self.submissions.iter();

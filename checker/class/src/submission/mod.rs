@@ -48,12 +48,6 @@ pub use ownership::Ownership;
 pub use unpack::Contents;
 pub use work::Work;
 
-// Released paths.
-#[doc(hidden)]
-pub use crate::sender::sender_of;
-#[doc(hidden)]
-pub use discover::Submissions as Roll;
-
 /// The maximum size of a student's file, in bytes.
 pub const FILE_LIMIT: u64 = 256 * 1024;
 
@@ -89,6 +83,8 @@ pub struct Found {
     pub is_stub: bool,
     /// Why other work could be meant. That matters only if this does not get all points.
     pub doubt: Option<String>,
+    /// Whether that doubt is another version of one of the work's modules.
+    pub has_doubled_module: bool,
     /// A different file that calls itself a backup. That matters only if the work gets no points.
     pub backup: Option<String>,
     /// Some of the files that were not taken for any exercise.
@@ -105,6 +101,7 @@ impl From<Taken> for Found {
             path: None,
             is_stub: false,
             doubt: None,
+            has_doubled_module: false,
             backup: None,
             ignored: Vec::new(),
         }

@@ -15,7 +15,6 @@ use super::take_option::take_option;
 use super::unpack::{Contents, Entry};
 use super::work::{FILES, SOURCE, is_allowed, look_up};
 use super::{Found, Taken, Work};
-use crate::released;
 use course::rust_source::declarations::{Declaration, Place, declarations};
 use course::rust_source::modules::{joined, relative};
 
@@ -41,15 +40,6 @@ struct Modules<'a> {
     problems: Vec<String>,
 }
 
-impl Found {
-    /// Whether the submission has another version of one of the work's modules.
-    pub(crate) fn has_doubled_module(&self) -> bool {
-        self.doubt
-            .as_deref()
-            .is_some_and(released::is_doubled_module)
-    }
-}
-
 impl<'a> ModuleCheck<'a> {
     /// Marks the work as unclear or doubtful if a module is missing or doubled.
     pub fn apply(&self, found: &mut Found) {
@@ -70,6 +60,7 @@ impl<'a> ModuleCheck<'a> {
             ));
         } else if found.doubt.is_none() {
             found.doubt = self.other_version(&files);
+            found.has_doubled_module = found.doubt.is_some();
         }
     }
 
@@ -197,7 +188,10 @@ impl<'a> ModuleCheck<'a> {
                 return None;
             }
             let module = replaced.first()?.path;
-            Some(released::doubled_module(file.path, module, &self.advice()))
+            let (unused, advice) = (file.path, self.advice());
+            Some(format!(
+                "`{unused}` may be meant to replace the module `{module}`. {advice}"
+            ))
         })
     }
 }

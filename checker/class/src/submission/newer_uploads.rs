@@ -59,7 +59,7 @@ impl Submission {
     fn could_count(&self, found: &Found, milestone: &str) -> bool {
         let deadline = self.deadline(milestone);
         let sender = found.sender.as_ref();
-        let is_late = sender.and_then(|sender| deadline.is_late_at(sender, found.utc_offset()));
+        let is_late = sender.and_then(|sender| deadline.is_late(sender, found.utc_offset()));
         let is_refused = deadline.is_strict && is_late == Some(true);
         !is_refused && paths(found).iter().any(|path| self.has(path, milestone))
     }

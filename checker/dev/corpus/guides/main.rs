@@ -30,7 +30,7 @@ use std::path::PathBuf;
 
 use course::book::rules::{self, Rule};
 use course::model::{Exercise, Scenario};
-use runner::grading::{self, Options, Outcome, assertions, grader};
+use runner::grading::{self, Outcome, assertions, grader};
 use runner::processes::block_on;
 use runner::scratch::{Package, Workspace};
 use testkit::root;
@@ -242,8 +242,8 @@ fn a_step_prints_its_procedures_without_their_assertions() {
 
 /// What a reader sees after these scenarios: whether all pass, and which assertion has broken.
 fn outcome(exercise: &Exercise, code: &str, scenarios: &[Scenario]) -> (bool, Option<String>) {
-    with_suite(exercise, code, |suite, settings| {
-        let options = Options::new(settings).checking_assertions();
+    with_suite(exercise, code, |suite, options| {
+        let options = options.checking_assertions();
         let all = grader::run_all(suite, &exercise.folder, scenarios, &options, &|_| {});
         let runs = block_on(all).unwrap();
         let beside = block_on(assertions::story_beside(exercise, suite, &runs, &options)).unwrap();

@@ -106,28 +106,30 @@ impl Stage {
             return Vec::new();
         }
 
-        with_suite(self.exercise, &self.code, |suite, mut settings| {
+        with_suite(self.exercise, &self.code, |suite, mut options| {
             let run = |scenarios: &[Scenario], options: Options| {
                 let folder = tempfile::tempdir().unwrap();
                 let (course, exercise) = (folder.path(), self.exercise);
                 let grading = grade_built(course, exercise, suite, scenarios, &options, &|_| {});
-                match block_on(grading).unwrap().graded {
-                    Graded::Ran(results) => results,
+                match block_on(grading).unwrap() {
+                    Graded::Ran { results, .. } => results,
                     other => panic!("{}: {other:?}", self.name),
                 }
             };
 
-            let options = Options::new(settings.clone()).checking_assertions();
-            let results = run(&self.deciding_scenarios(), options);
+            let results = run(
+                &self.deciding_scenarios(),
+                options.clone().checking_assertions(),
+            );
             let mut problems = self.check_outcomes(&results);
             problems.extend(self.check_report(&results));
 
-            settings.secret = Some(OTHER_SEEDS.to_owned());
-            settings.shrinks = false;
+            options.secret = Some(OTHER_SEEDS.to_owned());
+            options.shrinks = false;
             let uncertain = self.named("Depends-on-seeds");
             let mut named = Vec::from_iter(self.all_named().into_iter().cloned());
             named.retain(|scenario| uncertain.iter().all(|other| other.test != scenario.test));
-            for problem in self.check_outcomes(&run(&named, Options::new(settings))) {
+            for problem in self.check_outcomes(&run(&named, options)) {
                 problems.push(format!("with other seeds, {problem}"));
             }
             problems
@@ -164,13 +166,17 @@ impl Stage {
     }
 
     fn check_report(&self, results: &[ScenarioResult]) -> Vec<String> {
-        let report = uncolored(&report::text(&Report {
-            root: &root(),
-            exercise: self.exercise,
-            graded: &Graded::Ran(results.to_vec()),
-            edition: Edition::Students,
-            next: Next::Elsewhere,
-        }));
+        let report = uncolored(&report::text(
+            &Report {
+                root: &root(),
+                exercise: self.exercise,
+                graded: &Graded::ran(results.to_vec()),
+                edition: Edition::Students,
+                next: Next::Elsewhere,
+            },
+            &report::CompilerWarnings::default(),
+            &[],
+        ));
         println!("{}, stage {}:\n{report}", self.page, self.name);
 
         let mut problems = Vec::new();

@@ -8,8 +8,9 @@ use std::time::Duration;
 use course::inlined::Inlined;
 use course::model::{Course, Exercise};
 use formats::cost_note::CostNote;
-use runner::grading::cancellable::{build_with, run_recorded};
-use runner::grading::{self, Build, Event, ScenarioResult, ScenarioRun, Settings};
+use runner::grading::cancellable::build_with;
+use runner::grading::grader::run_all;
+use runner::grading::{self, Build, Event, Options, ScenarioResult, ScenarioRun};
 use runner::processes::block_on;
 use runner::scratch::{Package, Workspace};
 use runner::stub::without_api_path;
@@ -58,8 +59,8 @@ pub fn patched(exercise: &Exercise, program: &Path, patch: &Path) -> String {
     changed
 }
 
-/// Builds the suite for `code`, and passes it to `run` with the course's settings.
-pub fn with_suite<T>(exercise: &Exercise, code: &str, run: impl FnOnce(&Path, Settings) -> T) -> T {
+/// Builds the suite for `code`, and passes it to `run` with the course's options.
+pub fn with_suite<T>(exercise: &Exercise, code: &str, run: impl FnOnce(&Path, Options) -> T) -> T {
     let course = &*COURSE;
 
     // An exercise's programs take turns in one package, so that it builds incrementally.
@@ -73,24 +74,24 @@ pub fn with_suite<T>(exercise: &Exercise, code: &str, run: impl FnOnce(&Path, Se
         is_optimized: true,
     };
     workspace.write(course, &[package]).unwrap();
-    let options = workspace.options();
-    let options: Vec<&str> = options.iter().map(String::as_str).collect();
-    let built = block_on(build_with(&course.root, name, &options, false, &|_| {}));
+    let flags = workspace.options();
+    let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
+    let built = block_on(build_with(&course.root, name, &flags, false, &|_| {}));
     let Ok(Ok(Build::Ready { suite })) = built else {
         panic!("{name} does not build: {built:?}");
     };
-    run(&suite, Settings::new(&course.grading))
+    run(&suite, Options::new(&course.grading))
 }
 
 /// Grades `code` until its first failure. `patience` overrides that of the course.
 pub fn grade(exercise: &Exercise, code: &str, patience: Option<Duration>) -> Verdict {
-    with_suite(exercise, code, |suite, mut settings| {
-        settings.patience = patience.unwrap_or(settings.patience);
-        first_failure(exercise, suite, &settings)
+    with_suite(exercise, code, |suite, mut options| {
+        options.patience = patience.unwrap_or(options.patience);
+        first_failure(exercise, suite, &options)
     })
 }
 
-fn first_failure(exercise: &Exercise, suite: &Path, settings: &Settings) -> Verdict {
+fn first_failure(exercise: &Exercise, suite: &Path, options: &Options) -> Verdict {
     let (failed, mut failures) = unbounded_channel();
     let on_event = |event| {
         if let Event::Failed(result) = event {
@@ -98,11 +99,11 @@ fn first_failure(exercise: &Exercise, suite: &Path, settings: &Settings) -> Verd
         }
     };
 
-    let all = run_recorded(
+    let all = run_all(
         suite,
         &exercise.folder,
         &exercise.scenarios,
-        settings,
+        options,
         &on_event,
     );
     let until_failure = async {

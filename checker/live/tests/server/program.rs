@@ -44,7 +44,7 @@ pub fn build_code(milestone: &str, code: &str) -> PathBuf {
         exercise,
         main: &main,
     };
-    match program.build(&course, false).unwrap() {
+    match program.build(&course, None, false).unwrap() {
         Built::Ready(file) => file,
         Built::DoesNotCompile(messages) => panic!("{messages}"),
     }

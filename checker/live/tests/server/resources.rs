@@ -71,7 +71,7 @@ fn connections_without_the_secret_take_no_place_from_those_with_it() {
             .contains("max number of clients")
     );
     for client in &mut clients {
-        assert_eq!(client.ask(&["PING"]).unwrap(), "PONG");
+        assert_eq!(client.ask(&["PING"]).unwrap(), "+PONG");
     }
 }
 

@@ -7,7 +7,6 @@ pub fn key(problem: &Problem) -> Vec<usize> {
     match &problem.answer {
         Answer::Number(number) | Answer::Percent(number) => vec![*number],
         Answer::Sequence(numbers) | Answer::Subset { right: numbers, .. } => numbers.clone(),
-        other => panic!("{other:?} is a new form of answer"),
     }
 }
 

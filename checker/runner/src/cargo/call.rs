@@ -12,7 +12,7 @@ use super::clock::BuildStart;
 use super::config::{remove_wrappers, tool};
 use super::freshness::{self, Freshness};
 use super::lock::BuildLock;
-use super::messages::{FullOutput, Output};
+use super::messages::Output;
 use super::{compiler_crash, manifest_errors};
 use crate::processes::{Group, drain, failed};
 use course::error::{Error, Result};
@@ -58,7 +58,7 @@ impl<'a> Call<'a> {
 
 /// The result of a build. No other checker touches its files until it is dropped.
 pub(crate) struct LockedBuild {
-    pub full: FullOutput,
+    pub output: Output,
     /// When the last call of cargo began.
     pub began: BuildStart,
     pub lock: BuildLock,
@@ -71,11 +71,11 @@ pub(crate) struct LockedBuild {
 /// # Errors
 /// If cargo cannot be started, or an outdated file cannot be removed. A failed build is not an error.
 pub async fn call(call: Call<'_>, on_progress: &dyn Fn(String)) -> Result<Output> {
-    Ok(call_in_full(call, on_progress).await?.full.output)
+    Ok(call_locked(call, on_progress).await?.output)
 }
 
-/// Like [`call`], with all that cargo has reported.
-pub(crate) async fn call_in_full(
+/// Like [`call`], and keeps the lock.
+pub(crate) async fn call_locked(
     call: Call<'_>,
     on_progress: &dyn Fn(String),
 ) -> Result<LockedBuild> {
@@ -88,16 +88,20 @@ pub(crate) async fn call_in_full(
     loop {
         calls += 1;
         let began = BuildStart::at_next_tick(call.root).await;
-        let mut full = call_once(&call, &lock, on_progress).await?;
-        compiled.append(&mut full.compiled);
+        let mut output = call_once(&call, &lock, on_progress).await?;
+        compiled.append(&mut output.compiled);
 
-        let doubtful = freshness.doubtful_files(&full, began);
-        let may_recover = !has_crashed_before && compiler_crash::discard_caches(&full.output);
+        let doubtful = freshness.doubtful_files(&output, began);
+        let may_recover = !has_crashed_before && compiler_crash::discard_caches(&output);
         has_crashed_before |= may_recover;
         let is_final = doubtful.is_empty() && !may_recover;
         if is_final || calls == MOST_CALLS {
-            full.compiled = compiled;
-            return Ok(LockedBuild { full, began, lock });
+            output.compiled = compiled;
+            return Ok(LockedBuild {
+                output,
+                began,
+                lock,
+            });
         }
 
         for file in doubtful {
@@ -117,7 +121,7 @@ async fn call_once(
     call: &Call<'_>,
     lock: &BuildLock,
     on_progress: &dyn Fn(String),
-) -> Result<FullOutput> {
+) -> Result<Output> {
     let mut command = Command::new(tool("cargo"));
     remove_wrappers(&mut command, call.root);
     let format = if call.color {
@@ -139,10 +143,10 @@ async fn call_once(
     let mut group =
         Group::spawn_with_stdin(command.into(), lock.as_stdin()).map_err(cannot_start)?;
     let (stdout, stderr) = group.outputs();
-    let mut full = FullOutput::default();
+    let mut output = Output::default();
     let mut said = String::new();
     let (_, _, status) = tokio::join!(
-        each_line(stdout, |line| full.take_in(line)),
+        each_line(stdout, |line| output.take_in(line)),
         each_line(stderr, |line| {
             if let Some(doing) = progress(line) {
                 on_progress(doing);
@@ -153,13 +157,12 @@ async fn call_once(
         group.wait_for_build(),
     );
 
-    let output = &mut full.output;
     output.succeeded = status.map_err(cannot_start)?.success();
     if !output.succeeded && output.packages.is_empty() {
-        said = manifest_errors::with_advice(call.root, said);
+        output.rejected_manifests = manifest_errors::rejected_manifests(call.root, &said);
     }
     output.said = said;
-    Ok(full)
+    Ok(output)
 }
 
 async fn each_line(mut from: Option<impl AsyncRead + Unpin>, mut take_in: impl FnMut(&str)) {

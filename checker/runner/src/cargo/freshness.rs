@@ -13,7 +13,7 @@ use std::{fs, process};
 use super::clock::BuildStart;
 use super::dep_info::{DepInfo, compiler_output, dep_info_beside};
 use super::snapshot::have_changed_since;
-use super::{Artifact, FullOutput, build_folder_of};
+use super::{Artifact, Output, build_folder_of};
 use crate::cache::{Key, changed};
 
 /// Checks what cargo reports, in all the calls that one build needs.
@@ -59,7 +59,7 @@ impl Freshness {
 
     /// Writes the fingerprints of what cargo has compiled since it `began`. Returns the files that
     /// may have been made from other contents.
-    pub fn doubtful_files(&self, built: &FullOutput, began: BuildStart) -> Vec<PathBuf> {
+    pub fn doubtful_files(&self, built: &Output, began: BuildStart) -> Vec<PathBuf> {
         let units = self.units(built);
         let (programs, libraries): (Vec<_>, Vec<_>) =
             units.iter().partition(|unit| unit.is_program());
@@ -101,8 +101,8 @@ impl Freshness {
         true
     }
 
-    fn units<'a>(&self, built: &'a FullOutput) -> Vec<Unit<'a>> {
-        let packages = &built.output.packages;
+    fn units<'a>(&self, built: &'a Output) -> Vec<Unit<'a>> {
+        let packages = &built.packages;
         let artifacts = packages.values().flat_map(|package| &package.artifacts);
         let files = artifacts.flat_map(|artifact| &artifact.files);
         let folders = BTreeSet::from_iter(files.filter_map(|file| file.parent()));

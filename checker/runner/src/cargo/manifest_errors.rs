@@ -2,14 +2,13 @@
 
 use std::path::Path;
 
-use course::error::with_manifest_advice;
 use course::paths::forward_slashes;
 
-/// The output of a failed cargo, followed by advice if it stopped at the manifest of an exercise.
-pub fn with_advice(root: &Path, said: String) -> String {
+/// The manifests of exercises at which a failed cargo has stopped.
+pub fn rejected_manifests(root: &Path, said: &str) -> Vec<String> {
     // Conflict markers get their own advice.
     if said.contains("could not compile") || said.contains("<<<<<<< ") {
-        return said;
+        return Vec::new();
     }
 
     let mut manifests = Vec::new();
@@ -23,12 +22,7 @@ pub fn with_advice(root: &Path, said: String) -> String {
             }
         }
     }
-
-    if manifests.is_empty() {
-        said
-    } else {
-        with_manifest_advice(&said, &manifests)
-    }
+    manifests
 }
 
 /// The manifest for a text that begins with `chapter/exercise`.

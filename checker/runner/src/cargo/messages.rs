@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use course::error::BuildErrors;
 use serde::{Deserialize, Serialize};
 use story::words::uncolored;
 
 use super::paths::without_detours;
 use crate::conflict_markers;
-use crate::outdated::with_advice;
 
 /// The result of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,34 +17,16 @@ pub struct Output {
     pub packages: BTreeMap<String, Package>,
     /// What cargo printed on standard error.
     pub said: String,
+    /// The manifests of exercises at which cargo has stopped, relative to the course.
+    pub rejected_manifests: Vec<String>,
     /// Whether cargo succeeded.
     pub succeeded: bool,
-}
-
-/// All that cargo has reported in a call.
-#[derive(Default)]
-pub(crate) struct FullOutput {
-    pub output: Output,
     /// The warnings, with their places.
     pub warnings: Vec<Warning>,
     /// The packages with an artifact that was not up to date.
     pub compiled: BTreeSet<String>,
     /// The files of those artifacts.
     pub compiled_files: BTreeSet<PathBuf>,
-}
-
-impl FullOutput {
-    /// Like [`Output::take_in`].
-    pub fn take_in(&mut self, text: &str) {
-        self.warnings.extend(Warning::parse(text));
-        if let Ok(line) = serde_json::from_str::<Line>(text) {
-            if line.fresh == Some(false) {
-                self.compiled.insert(name(&line.package_id).to_owned());
-                self.compiled_files.extend(line.filenames.iter().cloned());
-            }
-            self.output.add(line);
-        }
-    }
 }
 
 /// The result for a package.
@@ -80,13 +62,12 @@ pub struct Diagnostic {
     pub severity: Severity,
     /// The name and the kinds of its target.
     pub target: (String, Vec<String>),
-    /// The message, as the compiler shows it, with advice if the code was written for an earlier release.
+    /// The message, as the compiler shows it, with advice if it shows conflict markers.
     pub text: String,
 }
 
 /// A warning of the compiler, with its place.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Warning {
     /// The name of its lint, such as `unused_must_use`; empty if it has none.
     pub lint: String,
@@ -161,8 +142,13 @@ fn is(kinds: &[String], kind: &str) -> bool {
 impl Output {
     /// Adds a line of cargo's standard output. Ignores other lines, because procedural macros and build scripts print there
     /// too.
-    pub fn take_in(&mut self, line: &str) {
-        if let Ok(line) = serde_json::from_str(line) {
+    pub fn take_in(&mut self, text: &str) {
+        self.warnings.extend(Warning::parse(text));
+        if let Ok(line) = serde_json::from_str::<Line>(text) {
+            if line.fresh == Some(false) {
+                self.compiled.insert(name(&line.package_id).to_owned());
+                self.compiled_files.extend(line.filenames.iter().cloned());
+            }
             self.add(line);
         }
     }
@@ -194,14 +180,19 @@ impl Output {
     }
 
     /// All errors of compilers; if there are none, cargo's own error.
-    pub fn complaints(&self) -> String {
+    pub fn complaints(&self) -> BuildErrors {
         let packages = self.packages.values();
         let errors: Vec<&str> = packages
             .flat_map(|package| package.texts(Severity::Error))
             .collect();
-        match errors.is_empty() {
-            true => complaint(&self.said),
-            false => errors.join(""),
+        let messages = if errors.is_empty() {
+            complaint(&self.said)
+        } else {
+            errors.concat()
+        };
+        BuildErrors {
+            messages,
+            manifests: self.rejected_manifests.clone(),
         }
     }
 }
@@ -301,7 +292,7 @@ impl Message {
             severity,
             target: (target.name, target.kind),
             text: match severity {
-                Severity::Error => with_advice(text),
+                Severity::Error => conflict_markers::with_advice(text),
                 Severity::Warning => text,
             },
         })

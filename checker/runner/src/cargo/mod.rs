@@ -17,7 +17,7 @@ mod snapshot;
 use std::path::{Path, PathBuf};
 
 pub use call::{Call, call};
-pub(crate) use call::{LockedBuild, call_in_full};
+pub(crate) use call::{LockedBuild, call_locked};
 pub(crate) use clock::BuildStart;
 pub use config::tool;
 pub(crate) use config::{config_files, home, remove_wrappers};
@@ -25,9 +25,8 @@ pub(crate) use dep_info::{DepInfo, dep_info_beside};
 pub use folders::Folders;
 pub(crate) use freshness::forget_fingerprint;
 pub(crate) use lock::BuildLock;
+pub(crate) use messages::compiler_errors;
 pub use messages::{Artifact, Diagnostic, Output, Package, Severity, Warning};
-pub(crate) use messages::{FullOutput, compiler_errors};
-#[doc(hidden)]
 pub use resolve::resolve;
 pub(crate) use snapshot::Snapshot;
 

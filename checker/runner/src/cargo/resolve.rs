@@ -32,11 +32,11 @@ pub async fn resolve(root: &Path, package: &str) -> Result<()> {
         return Ok(());
     }
 
+    let said = String::from_utf8_lossy(&said).into_owned();
     let output = Output {
-        said: manifest_errors::with_advice(root, String::from_utf8_lossy(&said).into_owned()),
+        rejected_manifests: manifest_errors::rejected_manifests(root, &said),
+        said,
         ..Output::default()
     };
-    Err(Error::DoesNotBuild {
-        messages: output.complaints(),
-    })
+    Err(Error::DoesNotBuild(output.complaints()))
 }

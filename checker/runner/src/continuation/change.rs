@@ -11,7 +11,6 @@ pub const ADAPT: &str = "todo!(\"adapt the starter code above to your design\")"
 
 /// What became of a part of the stub.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Outcome {
     /// It was added.
     Added,

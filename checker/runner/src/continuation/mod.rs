@@ -37,7 +37,6 @@ type Files = BTreeMap<String, Vec<u8>>;
 
 /// The reader's code with the new parts.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Merged {
     /// The files that have changed, by their paths in the exercise.
     pub files: BTreeMap<String, String>,

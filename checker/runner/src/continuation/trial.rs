@@ -73,7 +73,7 @@ impl<'f> Trial<'f> {
             .flat_map(|it| it.texts(Severity::Error));
         let mut errors = Vec::from_iter(errors.map(str::to_owned));
         if errors.is_empty() && !output.succeeded {
-            errors.push(output.complaints());
+            errors.push(output.complaints().to_string());
         }
         Ok(errors)
     }

@@ -39,7 +39,7 @@ async fn ask(call: Call<'_>, plan: &Plan) -> Option<Analysis> {
     fs::write(&plan_file, formats::json::write_plan(plan).ok()?).ok()?;
 
     let mut options = call.options.clone();
-    options.settings.plan = Some(plan_file);
+    options.plan = Some(plan_file);
     options.analysis = Some(file.clone());
     let call = Call {
         options: &options,

@@ -14,11 +14,6 @@ pub use super::broken_assertion::{broken_in, is_story};
 use super::outcome::{Outcome, ScenarioResult, story};
 use super::scenario::{ScenarioRun, run_own};
 use super::{Options, primary_failure};
-#[doc(hidden)]
-pub use crate::released::{
-    last_grading::{read, store},
-    process_options::checking,
-};
 
 /// The story to show beside the results of these runs. There is none if the failure that the reader
 /// sees first already shows a broken assertion.
@@ -55,7 +50,7 @@ pub(super) async fn explain(
     notes.order_by_key(|(_, note)| note.events);
 
     // A given plan is shown as it is. So is any other, if a smaller run hangs or crashes.
-    let modes: &[Mode] = match options.settings.plan {
+    let modes: &[Mode] = match options.plan {
         Some(_) => &[Mode::Stop],
         None => &[Mode::Shrink, Mode::Stop],
     };
@@ -82,8 +77,8 @@ async fn replay(
     fs::write(&file, formats::json::write_plan(plan).ok()?).ok()?;
     let mut options = options.clone();
     options.assertions = mode;
-    options.settings.plan = Some(file);
-    options.settings.trace = None;
+    options.plan = Some(file);
+    options.trace = None;
 
     let run = run_own(suite, cwd, slice::from_ref(scenario), &options, &|_| {})
         .await

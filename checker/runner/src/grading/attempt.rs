@@ -182,12 +182,12 @@ pub async fn attempt(
     permit: &mut JobPermit<'_>,
     on_sign: &dyn Fn(Sign),
 ) -> io::Result<Attempt> {
-    let (options, settings) = (call.options, &call.options.settings);
+    let options = call.options;
     let folder = tempfile::tempdir()?;
     let path = folder.path().join("record");
     let token = token()?;
     let mut group = start(call, mode, &path, &token).await?;
-    limit_memory(&group, settings.memory);
+    limit_memory(&group, options.memory);
     if options.has_low_priority {
         lower_priority(&group);
     }
@@ -214,11 +214,11 @@ pub async fn attempt(
     let begun = Instant::now();
     let mut last_progress = begun;
     let mut used = cpu_time::used(group.id());
-    let mut is_starting = matches!(settings.launch, Launch::Test);
+    let mut is_starting = matches!(options.launch, Launch::Test);
     let (mut printed_in_silence, mut has_stalled) = (0_usize, false);
     let mut sleep = Sleep::start();
     let (mut reported, mut reported_at) = (Reached::default(), begun);
-    let mut ticks = interval(match settings.launch {
+    let mut ticks = interval(match options.launch {
         Launch::Test => TICK,
         Launch::Confined(_) => UNWATCHED_TICK,
     });
@@ -263,14 +263,14 @@ pub async fn attempt(
                     break End::InvalidRecord;
                 }
                 let silence = last_progress.elapsed();
-                if silence >= settings.patience && (!is_starting || silence >= START_TIMEOUT) {
+                if silence >= options.patience && (!is_starting || silence >= START_TIMEOUT) {
                     let now = cpu_time::used(group.id());
                     let meanwhile = now.zip(used).map(|(now, used)| now.saturating_sub(used));
-                    let mut patience = settings.patience;
+                    let mut patience = options.patience;
                     if mode != Mode::Plain && record.entering().is_none() {
                         patience *= PATIENCE_OUTSIDE_CALLBACKS;
                     }
-                    let asleep_for = settings.patience * settings.idle;
+                    let asleep_for = options.patience * options.idle;
                     let is_idle = !cpu_time::is_waiting_for_the_machine(group.id());
                     let is_asleep = silence >= asleep_for && is_idle;
                     let is_over = is_asleep || cpu_time::is_timed_out(silence, meanwhile, patience);
@@ -284,7 +284,7 @@ pub async fn attempt(
                         break End::Silent;
                     }
                 }
-                if let Some(limit) = settings.sleep && slept.update(sleep.total(group.id())) > limit {
+                if let Some(limit) = options.sleep && slept.update(sleep.total(group.id())) > limit {
                     break End::Overslept(limit);
                 }
                 if let Some(limit) = processor_limit
@@ -319,7 +319,7 @@ pub(super) async fn start(
     token: &str,
 ) -> io::Result<Group> {
     let orders = orders(call, mode, token);
-    match &call.options.settings.launch {
+    match &call.options.launch {
         Launch::Test => Group::spawn(test(call, &orders, record), None).await,
         Launch::Confined(confine) => {
             File::create_new(record)?;
@@ -339,14 +339,14 @@ pub(super) async fn start(
 
 /// The orders for the suite, under the names that [`formats::record`] defines.
 fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsString)> {
-    let (options, settings) = (call.options, &call.options.settings);
-    let plan = settings.plan.as_deref().map(|plan| {
+    let options = call.options;
+    let plan = options.plan.as_deref().map(|plan| {
         // The suite runs in another folder, so the path must be absolute.
         std::path::absolute(plan)
             .unwrap_or_else(|_| plan.to_owned())
             .into_os_string()
     });
-    let trace = settings.trace.as_deref().map(OsString::from);
+    let trace = options.trace.as_deref().map(OsString::from);
     let journal = match mode {
         Mode::Plain => None,
         Mode::Journal { after } => Some(after),
@@ -356,16 +356,13 @@ fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsStrin
     let signal = signals.map(|folder| signal_file(folder, call.test));
     let orders = [
         (TOKEN_VARIABLE, Some(OsString::from(token))),
-        (MEMORY_VARIABLE, number(Some(settings.memory))),
-        (SEEDS_VARIABLE, number(settings.seeds)),
-        (SEED_VARIABLE, number(settings.seed)),
+        (MEMORY_VARIABLE, number(Some(options.memory))),
+        (SEEDS_VARIABLE, number(options.seeds)),
+        (SEED_VARIABLE, number(options.seed)),
         (PART_VARIABLE, number(call.part.map(|part| part.number))),
         (PLAN_VARIABLE, plan),
         (TRACE_VARIABLE, trace),
-        (
-            SECRET_VARIABLE,
-            settings.secret.as_ref().map(OsString::from),
-        ),
+        (SECRET_VARIABLE, options.secret.as_ref().map(OsString::from)),
         (
             IGNORE_VARIABLE,
             options.ignored_request.as_ref().map(OsString::from),
@@ -379,11 +376,11 @@ fn orders(call: Call<'_>, mode: Mode, token: &str) -> Vec<(&'static str, OsStrin
         (ONLY_VARIABLE, options.run_kind.as_ref().map(OsString::from)),
         (ASSERTIONS_VARIABLE, Some(options.assertions.name().into())),
         (JOURNAL_VARIABLE, number(journal)),
-        (THOROUGH_VARIABLE, settings.is_thorough.then(|| "1".into())),
-        (UNSHRUNK_VARIABLE, (!settings.shrinks).then(|| "1".into())),
+        (THOROUGH_VARIABLE, options.is_thorough.then(|| "1".into())),
+        (UNSHRUNK_VARIABLE, (!options.shrinks).then(|| "1".into())),
         (UNSHRUNK_IF_VARIABLE, signal.map(OsString::from)),
-        (MARKS_VARIABLE, settings.keeps_prints.then(|| "1".into())),
-        (SWITCH_VARIABLE, number(settings.switch.map(|it| it as u64))),
+        (MARKS_VARIABLE, options.keeps_prints.then(|| "1".into())),
+        (SWITCH_VARIABLE, number(options.switch.map(|it| it as u64))),
     ];
     orders
         .into_iter()

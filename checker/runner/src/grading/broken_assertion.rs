@@ -10,7 +10,6 @@ pub fn is_story(result: &ScenarioResult) -> bool {
 }
 
 /// The assertion that the run of a result broke.
-#[doc(hidden)]
 pub fn broken_in(result: &ScenarioResult) -> Option<BrokenAssertion> {
     BrokenAssertion::of(story(&result.outcome)?.trace.as_ref()?)
 }

@@ -8,13 +8,10 @@ use tokio::sync::mpsc::unbounded_channel;
 use tokio::time::timeout;
 
 use super::extended_search::run_all;
-use super::{Event, Options, ScenarioResult, Settings, assertions, fresh_secret};
+use super::{Event, Options, ScenarioResult, assertions, fresh_secret};
 use crate::processes::block_on;
 use course::error::Result;
 use course::model::Scenario;
-
-#[doc(hidden)]
-pub use crate::released::grading::rounds;
 
 /// How far a search has come.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -34,12 +31,12 @@ pub struct DeepFailure {
     pub result: ScenarioResult,
 }
 
-/// The settings of the round with this secret.
-pub fn round(settings: &mut Settings, secret: &str) {
-    settings.secret = Some(secret.to_owned());
-    settings.is_thorough = true;
+/// The options of the round with this secret.
+pub fn round(options: &mut Options, secret: &str) {
+    options.secret = Some(secret.to_owned());
+    options.is_thorough = true;
     // A suite that is told not to shrink is not thorough.
-    settings.shrinks = true;
+    options.shrinks = true;
 }
 
 /// Runs rounds of a built suite in the folder `cwd`, until a scenario fails or `limit` has passed.
@@ -50,12 +47,11 @@ pub fn search(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     limit: Duration,
     on_depth: &dyn Fn(Depth),
 ) -> Result<Option<DeepFailure>> {
-    let options = Options::new(settings.clone());
-    let rounds = until_failure(suite, cwd, scenarios, &options, on_depth);
+    let rounds = until_failure(suite, cwd, scenarios, options, on_depth);
     block_on(async { timeout(limit, rounds).await })?
         .ok()
         .transpose()
@@ -76,7 +72,7 @@ pub async fn until_failure(
     let (mut options, mut depth) = (options.clone(), Depth::default());
     loop {
         let secret = fresh_secret()?;
-        round(&mut options.settings, &secret);
+        round(&mut options, &secret);
         let (failed, mut failures) = unbounded_channel();
         let done = RefCell::new(vec![0; scenarios.len()]);
         let unfinished = Cell::new(scenarios.len());

@@ -66,7 +66,7 @@ pub async fn run_extended(
     }
 
     // The semaphore is fair, so the parts start in this order.
-    let permits = Semaphore::new(options.settings.jobs.max(1));
+    let permits = Semaphore::new(options.jobs.max(1));
     let mut parts = Vec::new();
     for number in 1..=MOST_PARTS {
         for search in searches.iter().filter(|search| number <= search.parts) {
@@ -83,7 +83,7 @@ fn is_wanted(own: &[ScenarioRun], options: &Options) -> bool {
     if options.skips_extended_search {
         return false;
     }
-    match options.settings.launch {
+    match options.launch {
         // The reader already has something to fix, and should not wait for more.
         Launch::Test => own.iter().all(ScenarioRun::has_passed),
         // Otherwise, a shallow bug would hide a deep one, and so earn points.
@@ -130,7 +130,7 @@ impl Search<'_> {
         let is_next = |standing: &Standing| standing.passed + 1 == number;
 
         // Shrinking can take far longer than a part, and is wasted if a lower part fails, too.
-        let shrinks = self.call.options.settings.shrinks && is_next(&self.standing.borrow());
+        let shrinks = self.call.options.shrinks && is_next(&self.standing.borrow());
         let mut run = self.run_part(number, shrinks).await;
         if run.has_passed() {
             drop(permit);
@@ -148,7 +148,7 @@ impl Search<'_> {
         self.wait_until(&is_next).await;
 
         // A hang or a crash leaves no record, and nothing to shrink.
-        if self.call.options.settings.shrinks && !shrinks && !run.record.is_empty() {
+        if self.call.options.shrinks && !shrinks && !run.record.is_empty() {
             let shrunk = self.run_part(number, true).await;
             // Code that is not deterministic gets no second chance.
             if !shrunk.has_passed() {
@@ -163,7 +163,7 @@ impl Search<'_> {
 
     async fn run_part(&self, number: u64, shrinks: bool) -> ScenarioRun {
         let mut options = self.call.options.clone();
-        options.settings.shrinks = shrinks;
+        options.shrinks = shrinks;
         let call = Call {
             options: &options,
             part: Some(Part {

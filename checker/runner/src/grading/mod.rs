@@ -18,9 +18,10 @@ mod deferred;
 mod enclosing_function;
 mod event;
 mod exercise;
-mod exercise_result;
 mod extended_search;
+mod graded;
 mod hint_topics;
+mod launch;
 pub mod mistakes;
 mod options;
 pub mod outcome;
@@ -28,13 +29,13 @@ mod own_test;
 mod part_results;
 mod prints;
 mod ranking;
+mod record_notes;
 mod reuse;
 mod sample;
 mod scan;
 mod scenario;
 mod score;
 mod secret;
-mod settings;
 mod sleep;
 mod start_order;
 mod steps;
@@ -50,37 +51,30 @@ use course::model::{Exercise, Scenario};
 
 use crate::processes::block_on;
 
-#[doc(hidden)]
-pub use crate::interface::CONTRACT_ADVICE;
-#[doc(hidden)]
-pub use crate::released::{grading::grade_blocking as grade, process_options};
 pub use artifact::{
     about, artifact_folder, draw, draw_analyzed, draw_run, is_unshrunk, last_plan, plan_of, save,
     saved_picture, saved_plan, saved_trace, slug,
 };
-#[doc(hidden)]
-pub use build::UNOPTIMIZED_SIMULATOR;
-pub use build::{Build, Optimizer, compiler_warnings, wrap_compiler_if_asked};
-#[doc(hidden)]
+pub use build::{
+    Build, Optimizer, UNOPTIMIZED_SIMULATOR, compiler_warnings, wrap_compiler_if_asked,
+};
 pub use connections::uses_connections;
 pub use event::{Event, Reached};
-pub use exercise_result::{CostNotes, ExerciseResult};
+pub use graded::{CostNotes, Graded};
 pub use hint_topics::HintTopics;
+pub use launch::{Confine, Launch};
 pub use mistakes::give_hints;
-pub use options::Options;
-pub use outcome::{Graded, Outcome, ScenarioResult, story};
+pub use options::{Options, SWITCH_VARIABLE};
+pub use outcome::{Outcome, ScenarioResult, story};
 pub use own_test::OwnTest;
 pub use ranking::{failures, primary_failure, rank_failures, story_size};
-#[doc(hidden)]
 pub use reuse::forget_results;
 pub use sample::sample;
 pub use scan::Scan;
 pub use scenario::ScenarioRun;
 pub use score::{earned, exit, is_regression, points};
 pub use secret::fresh_secret;
-pub use settings::{Confine, Launch, SWITCH_VARIABLE, Settings};
 pub use steps::{Step, Steps};
-#[doc(hidden)]
 pub use symptom::by_symptom;
 
 /// Builds the suite of `package`, a member of the workspace in `root`.
@@ -99,10 +93,10 @@ pub fn run_suite(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
 ) -> Result<Vec<ScenarioResult>> {
-    let runs = run_recorded(suite, cwd, scenarios, settings, on_event)?;
+    let runs = run_recorded(suite, cwd, scenarios, options, on_event)?;
     Ok(runs.into_iter().map(|run| run.result).collect())
 }
 
@@ -114,11 +108,10 @@ pub fn run_recorded(
     suite: &Path,
     cwd: &Path,
     scenarios: &[Scenario],
-    settings: &Settings,
+    options: &Options,
     on_event: &dyn Fn(Event),
 ) -> Result<Vec<ScenarioRun>> {
-    let options = Options::new(settings.clone());
-    block_on(grader::run_all(suite, cwd, scenarios, &options, on_event))
+    block_on(grader::run_all(suite, cwd, scenarios, options, on_event))
 }
 
 /// Builds and runs all scenarios of an exercise. See [`grader::grade`].
@@ -130,7 +123,7 @@ pub fn grade_exercise(
     exercise: &Exercise,
     options: &Options,
     on_event: &dyn Fn(Event),
-) -> Result<ExerciseResult> {
+) -> Result<Graded> {
     block_on(grader::grade(root, exercise, options, on_event))?
 }
 
@@ -149,8 +142,4 @@ pub mod grader {
 /// Dropping one of these futures kills every process it started, with all descendants.
 pub mod cancellable {
     pub use super::build::{build, build_with, builds};
-    #[doc(hidden)]
-    pub use crate::released::grading::{
-        analyze, grade, grade_built, grade_scenarios, run_extended, run_own, run_recorded,
-    };
 }

@@ -6,18 +6,6 @@ use course::model::Scenario;
 pub use course::recordings::record::Stuck;
 use formats::record::{Difference, Effort, Place, Story};
 
-/// The result for an exercise: whether it compiled and, if so, the result of each scenario.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Graded {
-    /// The learner's crate does not compile.
-    DoesNotCompile {
-        /// The compiler's messages, as cargo shows them.
-        messages: String,
-    },
-    /// It compiled and its suite ran. One result per scenario, in the order of the manifest.
-    Ran(Vec<ScenarioResult>),
-}
-
 /// The result of one scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScenarioResult {

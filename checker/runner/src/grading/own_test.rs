@@ -13,6 +13,7 @@ use super::artifact::{artifact_folder, modified, saved_plan};
 use super::build::suite_copy;
 use super::{Build, Event, Graded, Outcome};
 use crate::cargo::{self, Call, Severity};
+use crate::interface::CompileErrors;
 
 /// A `#[test]` in the reader's `src`, or in another file of `tests` than the suite.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -161,7 +162,7 @@ impl OwnTest {
     /// # Errors
     /// If the test gave no verdict.
     pub fn expect_verdict(&self, graded: &Graded) -> Result<()> {
-        if let Graded::Ran(results) = graded
+        if let Graded::Ran { results, .. } = graded
             && let [result] = &results[..]
             && let Outcome::NoVerdict { reason } | Outcome::CourseFault { reason } = &result.outcome
         {
@@ -195,8 +196,8 @@ impl OwnTest {
             color,
             ..Call::new(root, &arguments)
         };
-        let locked = cargo::call_in_full(call, &|doing| on_event(Event::Cargo(doing))).await?;
-        let output = &locked.full.output;
+        let locked = cargo::call_locked(call, &|doing| on_event(Event::Cargo(doing))).await?;
+        let output = &locked.output;
 
         let built = output
             .packages
@@ -215,10 +216,8 @@ impl OwnTest {
             Some(suite) if output.succeeded => Build::Ready {
                 suite: suite_copy::copy(root, &suite),
             },
-            _ if messages.is_empty() => Build::Broken {
-                messages: output.complaints(),
-            },
-            _ => Build::DoesNotCompile { messages },
+            _ if messages.is_empty() => Build::Broken(output.complaints()),
+            _ => Build::DoesNotCompile(CompileErrors::without_advice(messages)),
         })
     }
 }

@@ -12,10 +12,10 @@ use std::path::Path;
 use course::model::{Exercise, Scenario};
 use formats::record::{Line, Story, Verdict};
 
+use super::launch::Launch;
 use super::options::Options;
 use super::outcome::{Crash, Outcome, ScenarioResult, story};
 use super::scenario::ScenarioRun;
-use super::settings::Launch;
 use super::{assertions, build};
 use crate::cache::{Entry, Key};
 
@@ -33,7 +33,7 @@ pub struct VerdictCache {
 }
 
 impl VerdictCache {
-    /// `None` if these settings name files to read or write, or if the code is not trusted.
+    /// `None` if these options name files to read or write, or if the code is not trusted.
     pub fn new(
         root: &Path,
         exercise: &Exercise,
@@ -41,10 +41,9 @@ impl VerdictCache {
         scenarios: &[Scenario],
         options: &Options,
     ) -> Option<VerdictCache> {
-        let settings = &options.settings;
-        if settings.plan.is_some()
-            || settings.trace.is_some()
-            || !matches!(settings.launch, Launch::Test)
+        if options.plan.is_some()
+            || options.trace.is_some()
+            || !matches!(options.launch, Launch::Test)
         {
             return None;
         }

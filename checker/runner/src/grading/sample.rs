@@ -9,7 +9,6 @@ use formats::sample::SampledRun;
 use story::can_be_drawn;
 use tokio::time::timeout;
 
-use super::Settings;
 use super::attempt::{Call, Mode, start};
 use super::options::Options;
 use crate::processes::{block_on, drain, failed};
@@ -19,7 +18,7 @@ const LIMIT: Duration = Duration::from_secs(20);
 /// The largest record that is read, in bytes. A larger run is too long to ask about.
 const LARGEST_RECORD: u64 = 4 << 20;
 
-/// The run of a test for the seed in `settings`. `None` if the suite gives none, for example because the code never returns.
+/// The run of a test for the seed in `options`. `None` if the suite gives none, for example because the code never returns.
 ///
 /// # Errors
 /// If the suite cannot be started, or the user interrupts it.
@@ -27,9 +26,9 @@ pub fn sample(
     suite: &Path,
     cwd: &Path,
     test: &str,
-    settings: &Settings,
+    options: &Options,
 ) -> Result<Option<SampledRun>> {
-    let mut options = Options::new(settings.clone());
+    let mut options = options.clone();
     options.samples = true;
     let call = Call::new(suite, cwd, test, &options);
     let record = block_on(record_of(call))?;

@@ -9,7 +9,7 @@ use course::model::Exercise;
 use course::rust_source::functions::without_tests;
 use course::rust_source::lexer::tokens;
 
-use crate::interface::{has_context, randomness};
+use crate::interface::{Advice, CompileErrors, has_context, randomness};
 
 /// What the code does outside the simulator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,6 +20,8 @@ pub struct Scan {
     pub reads_clock: bool,
     /// For each way in which it uses real time, real randomness or a logger: the first place, and what to do instead.
     pub warnings: Vec<String>,
+    /// Those of the warnings that are about crates for random numbers.
+    pub random_warnings: Vec<String>,
 }
 
 /// A use of real time, real randomness or a real logger.
@@ -31,8 +33,6 @@ enum Real {
     /// Random numbers from the crate with this name.
     Random(&'static str),
 }
-
-const UNREPEATABLE: &str = "gives other numbers in every replay";
 
 const PRINTING: [&str; 7] = [
     "print", "println", "eprint", "eprintln", "dbg", "stdout", "stderr",
@@ -59,18 +59,22 @@ impl Scan {
                     found.push(real);
                     scan.reads_clock |= matches!(real, Real::Clock(_));
                     let place = format!("{}:{line}", exercise.relative(root, file.path()));
-                    scan.warnings
-                        .push(format!("{} ({place})", real.warning(exercise)));
+                    let warning = format!("{} ({place})", real.warning(exercise));
+                    if matches!(real, Real::Random(_)) {
+                        scan.random_warnings.push(warning.clone());
+                    }
+                    scan.warnings.push(warning);
                 }
             }
         }
         scan
     }
 
-    /// Drops the warnings that the advice in the compiler's `messages` repeats.
-    pub fn omit_warnings_in(&mut self, messages: &str) {
-        if messages.contains(randomness::RANDOM_HEADING) {
-            self.warnings.retain(|it| !it.contains(UNREPEATABLE));
+    /// Drops the warnings that the advice on these errors repeats.
+    pub fn omit_warnings_in(&mut self, errors: &CompileErrors) {
+        if matches!(errors.advice, Some(Advice::ReplaceRandomCrate { .. })) {
+            self.warnings
+                .retain(|warning| !self.random_warnings.contains(warning));
         }
     }
 }
@@ -79,7 +83,7 @@ impl Real {
     fn warning(self, exercise: &Exercise) -> String {
         match (self, has_context(exercise)) {
             (Real::Random(name), _) => {
-                format!("`{name}` {UNREPEATABLE}. {}", randomness::alternative(exercise))
+                format!("`{name}` gives other numbers in every replay. {}", randomness::alternative(exercise))
             }
             (Real::Logger, _) => "The checker installs no logger. To see a message in its row of the story, use `println!` or `dbg!`.".to_owned(),
             (Real::Sleep, true) => {

@@ -26,7 +26,7 @@ use course::recordings::record::Finished;
 pub struct ScenarioRun {
     /// The result.
     pub result: ScenarioResult,
-    /// The last line of the record without its token; empty if there was no verdict. The same code and settings always give
+    /// The last line of the record without its token; empty if there was no verdict. The same code and options always give
     /// the same bytes. After an extended search, the line sums up the records of all processes.
     pub record: Vec<u8>,
 }
@@ -38,13 +38,11 @@ impl ScenarioRun {
     }
 
     /// The note on what the pass of a standard scenario has not tried.
-    #[doc(hidden)]
     pub fn search_note(&self) -> Option<SearchNote> {
         self.notes().search
     }
 
     /// The run that broke an assertion of the nodes soonest.
-    #[doc(hidden)]
     pub fn assertion_note(&self) -> Option<AssertionNote> {
         self.notes().assertion
     }
@@ -70,7 +68,7 @@ pub async fn run_own(
     options: &Options,
     on_event: &dyn Fn(Event),
 ) -> Vec<ScenarioRun> {
-    let permits = Semaphore::new(options.settings.jobs.max(1));
+    let permits = Semaphore::new(options.jobs.max(1));
     let runs = scenarios.iter().enumerate().map(async |(index, scenario)| {
         // The semaphore is never closed, so this always succeeds.
         let mut permit = permits.acquire().await.ok();
@@ -178,7 +176,7 @@ fn recorded_verdict(call: Call<'_>, attempt: &Attempt) -> Option<Conclusion> {
 
 fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
     let with_prints = |mut story| {
-        if call.options.settings.keeps_prints {
+        if call.options.keeps_prints {
             prints::add(&mut story, prints);
         }
         Box::new(story)
@@ -266,7 +264,7 @@ fn killed_from_outside(by: &str) -> String {
 }
 
 fn crash_at(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> Conclusion {
-    Conclusion::outcome(Outcome::Crashed(cause.at(at, call.options.settings.memory)))
+    Conclusion::outcome(Outcome::Crashed(cause.at(at, call.options.memory)))
 }
 
 /// The first run fell silent; `second` is the same run with a journal.
@@ -274,7 +272,7 @@ fn silent(call: Call<'_>, second: &Attempt) -> Conclusion {
     if let Some(conclusion) = recorded_verdict(call, second) {
         return conclusion;
     }
-    let seconds = call.options.settings.patience.as_secs_f64();
+    let seconds = call.options.patience.as_secs_f64();
     match (second.end, second.record.entering()) {
         (End::Silent, Some(stuck)) => Conclusion::outcome(Outcome::NeverReturns(stuck)),
         (End::Silent, None) => Conclusion::no_verdict(format!(

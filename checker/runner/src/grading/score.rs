@@ -2,7 +2,8 @@
 
 use course::exit::Exit;
 
-use super::outcome::{Graded, Outcome, ScenarioResult};
+use super::graded::Graded;
+use super::outcome::{Outcome, ScenarioResult};
 
 /// The points earned and the points possible.
 pub fn points(results: &[ScenarioResult]) -> (u32, u32) {
@@ -28,8 +29,8 @@ pub fn is_regression(result: &ScenarioResult) -> bool {
 /// the learner can fix comes before a missing verdict, which might not happen again.
 pub fn exit(graded: &Graded) -> Exit {
     let results = match graded {
-        Graded::DoesNotCompile { .. } => return Exit::DoesNotCompile,
-        Graded::Ran(results) => results,
+        Graded::DoesNotCompile(_) => return Exit::DoesNotCompile,
+        Graded::Ran { results, .. } => results,
     };
     let any =
         |predicate: fn(&Outcome) -> bool| results.iter().any(|result| predicate(&result.outcome));

@@ -1,4 +1,4 @@
-//! The stages of a long exercise, as the reader counts them. The released types call them steps.
+//! The stages of a long exercise, as the reader counts them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,7 +20,6 @@ const HOLD_FOR_PLAINER: Duration = Duration::from_secs(1);
 
 /// A stage, which is displayed as `stage 2 of 5`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Step {
     number: usize,
     total: usize,
@@ -41,7 +40,6 @@ impl fmt::Display for Step {
 
 /// The step of each scenario. Default: no steps.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Steps {
     by_test: BTreeMap<String, Step>,
 }

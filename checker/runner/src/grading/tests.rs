@@ -14,7 +14,7 @@ use formats::record::{Effort, Place, Run};
 
 use super::outcome::{Crash, Outcome, Stuck};
 use super::scenario::ScenarioRun;
-use super::{Event, Settings, run_recorded};
+use super::{Event, Options, run_recorded};
 use course::model::{Grading, Scenario};
 
 use crate::processes::block_on;
@@ -55,8 +55,8 @@ fn suite() -> (&'static Path, &'static Path) {
 }
 
 /// For suites that end by themselves, however busy the machine is.
-fn settings() -> Settings {
-    Settings::new(&Grading {
+fn options() -> Options {
+    Options::new(&Grading {
         seeds: None,
         patience: Duration::from_secs(120),
         memory: MEMORY,
@@ -64,10 +64,10 @@ fn settings() -> Settings {
 }
 
 /// For suites that never end by themselves.
-fn impatient() -> Settings {
-    Settings {
+fn impatient() -> Options {
+    Options {
         patience: Duration::from_secs(1),
-        ..settings()
+        ..options()
     }
 }
 
@@ -81,15 +81,15 @@ fn scenario(test: &str) -> Scenario {
     }
 }
 
-fn run_one(test: &str, settings: &Settings) -> ScenarioRun {
+fn run_one(test: &str, options: &Options) -> ScenarioRun {
     let (suite, folder) = suite();
-    run_recorded(suite, folder, &[scenario(test)], settings, &|_| {})
+    run_recorded(suite, folder, &[scenario(test)], options, &|_| {})
         .unwrap()
         .remove(0)
 }
 
 fn outcome(test: &str) -> Outcome {
-    run_one(test, &settings()).result.outcome
+    run_one(test, &options()).result.outcome
 }
 
 fn outcome_of_silence(test: &str) -> Outcome {
@@ -117,7 +117,7 @@ fn assert_no_verdict(test: &str, expected: &str) {
 
 #[test]
 fn a_verdict_is_taken_as_it_is_recorded() {
-    let passed = run_one("passes", &settings());
+    let passed = run_one("passes", &options());
     assert_eq!(
         (&passed.result.outcome, passed.result.effort),
         (&Outcome::Passed, EFFORT)
@@ -171,10 +171,7 @@ fn a_verdict_counts_even_if_the_process_does_not_end() {
 
 #[test]
 fn two_runs_leave_the_same_bytes() {
-    let (first, second) = (
-        run_one("breaks", &settings()),
-        run_one("breaks", &settings()),
-    );
+    let (first, second) = (run_one("breaks", &options()), run_one("breaks", &options()));
     assert!(!first.record.is_empty());
     assert_eq!(first.record, second.record);
 }
@@ -357,7 +354,7 @@ fn a_suite_that_cannot_be_started_gives_no_verdict() {
         Path::new("/no/such/suite"),
         Path::new("."),
         &[scenario("a")],
-        &settings(),
+        &options(),
         &|_| {},
     );
     let Outcome::NoVerdict { reason } = &run.unwrap()[0].result.outcome else {
@@ -371,24 +368,23 @@ fn a_suite_that_cannot_be_started_gives_no_verdict() {
 
 #[test]
 fn a_suite_is_told_what_it_needs_to_know() {
-    let all = Settings {
+    let all = Options {
         seeds: Some(5),
         seed: Some(7),
         plan: Some("plans/a.plan.json".into()),
         secret: Some("word".to_owned()),
         trace: Some("trace.json".into()),
-        ..settings()
+        ..options()
     };
-    let told =
-        |settings: &Settings| match run_one("checks_its_environment", settings).result.outcome {
-            Outcome::CourseFault { reason } => reason,
-            other => panic!("{other:?}"),
-        };
+    let told = |options: &Options| match run_one("checks_its_environment", options).result.outcome {
+        Outcome::CourseFault { reason } => reason,
+        other => panic!("{other:?}"),
+    };
     assert_eq!(
         told(&all),
         format!("5|7|a.plan.json|word|trace.json|{MEMORY}|0")
     );
-    assert_eq!(told(&settings()), format!("|||||{MEMORY}|0"));
+    assert_eq!(told(&options()), format!("|||||{MEMORY}|0"));
 }
 
 #[test]
@@ -397,12 +393,12 @@ fn results_come_in_the_order_that_was_asked_for() {
     let (suite, folder) = suite();
     let tests = ["spins_outside", "passes", "breaks", "passes"];
     let scenarios: Vec<Scenario> = tests.into_iter().map(scenario).collect();
-    let settings = Settings {
+    let options = Options {
         jobs: 4,
         ..impatient()
     };
     let finished = RefCell::new(Vec::new());
-    let runs = run_recorded(suite, folder, &scenarios, &settings, &|event| {
+    let runs = run_recorded(suite, folder, &scenarios, &options, &|event| {
         if let Event::Finished { scenario } = event {
             finished.borrow_mut().push(scenario);
         }
@@ -426,12 +422,12 @@ fn results_come_in_the_order_that_was_asked_for() {
 fn who_falls_silent_no_longer_keeps_others_from_starting() {
     let (suite, folder) = suite();
     let scenarios = ["waits_for_the_other", "is_the_other"].map(scenario);
-    let settings = Settings {
+    let options = Options {
         jobs: 1,
         patience: Duration::from_secs(600),
-        ..settings()
+        ..options()
     };
-    let runs = run_recorded(suite, folder, &scenarios, &settings, &|_| {}).unwrap();
+    let runs = run_recorded(suite, folder, &scenarios, &options, &|_| {}).unwrap();
     assert!(runs.iter().all(|run| run.result.outcome == Outcome::Passed));
 }
 
@@ -456,9 +452,9 @@ fn dropping_the_future_kills_the_whole_group() {
     std::os::unix::fs::PermissionsExt::set_mode(&mut permissions, 0o755);
     fs::set_permissions(&wrapper, permissions).unwrap();
 
-    let settings = Settings {
+    let options = Options {
         patience: Duration::from_secs(600),
-        ..settings()
+        ..options()
     };
     let scenarios = [scenario("starts_a_child_and_hangs")];
     block_on(async {
@@ -468,7 +464,7 @@ fn dropping_the_future_kills_the_whole_group() {
             }
         };
         tokio::select! {
-            _ = super::cancellable::run_recorded(&wrapper, folder, &scenarios, &settings, &|_| {}) => panic!("it hangs"),
+            _ = super::grader::run_all(&wrapper, folder, &scenarios, &options, &|_| {}) => panic!("it hangs"),
             () = started => {}
         }
     })
@@ -505,16 +501,16 @@ fn a_slow_start_does_not_count_against_patience() {
             .unwrap()
             .success()
     );
-    let settings = Settings {
+    let options = Options {
         patience: Duration::from_secs(3),
         idle: 1,
-        ..settings()
+        ..options()
     };
     let runs = run_recorded(
         &folder.join("slow"),
         folder,
         &[scenario("passes")],
-        &settings,
+        &options,
         &|_| {},
     )
     .unwrap();

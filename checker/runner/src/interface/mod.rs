@@ -2,10 +2,11 @@
 //!
 //! This is advice from the text of the code. No verdict depends on it.
 
+mod compile_errors;
 mod declarations;
 pub(crate) mod randomness;
 mod requests;
-pub(crate) mod restore;
+mod restore;
 
 use std::fs;
 use std::path::Path;
@@ -16,54 +17,22 @@ use course::rust_source::functions::without_tests;
 use story::words::uncolored;
 use walkdir::WalkDir;
 
-use crate::outdated;
 use crate::stub::stub_of;
 use course::rust_source::syntax::file::{File, words};
 use course::rust_source::syntax::outline::Outline;
 use declarations::Comparison;
 use restore::Failure;
 
-pub use restore::{advises_reset, restore_advice};
+pub use compile_errors::{Advice, CompileErrors};
+pub use restore::restore_advice;
 
-#[doc(hidden)]
-pub use crate::released::compile_errors::{CONTRACT_ADVICE, with_advice_first};
-
-/// Why the reader's code does not compile.
-#[derive(Debug)]
-#[non_exhaustive]
-pub struct CompileErrors {
-    /// The compiler's messages.
-    pub errors: String,
-    /// What the reader should do about them, if we know more than the compiler.
-    pub advice: Option<Advice>,
-}
-
-/// How to make the code fit its suite.
-#[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Advice {
-    /// Only the suite does not compile, so a public item has changed.
-    RestoreContract,
-    /// These edits restore the contract.
-    Edit(Vec<String>),
-    /// The crate lacks the module `api`.
-    IncludeApi,
-    /// The reader's file is missing from the exercise with this id.
-    ResetExercise(String),
-    /// Supplied files have changed. The text names them, and says how to restore them.
-    RestoreFiles(String),
-    /// The code needs a crate for random numbers.
-    ReplaceRandomCrate {
-        /// The name of that crate.
-        name: &'static str,
-        /// What to use instead, in a sentence.
-        alternative: &'static str,
-    },
-}
-
-/// The compiler's messages, followed by what the reader has to change or restore, if that is known.
-pub fn with_required_edits(root: &Path, exercise: &Exercise, messages: String) -> String {
-    let CompileErrors { errors, advice } = CompileErrors::of_build(&messages);
+/// Adds what the reader has to change or restore, if that is known.
+pub fn with_required_edits(
+    root: &Path,
+    exercise: &Exercise,
+    found: CompileErrors,
+) -> CompileErrors {
+    let CompileErrors { errors, advice } = found;
     let advice = for_own_code(root, exercise, &errors, advice);
 
     let failure = match advice {
@@ -71,15 +40,13 @@ pub fn with_required_edits(root: &Path, exercise: &Exercise, messages: String) -
         Some(Advice::Edit(_)) => Failure::Interface,
         _ => Failure::Library,
     };
-    // The original of an outdated file does not compile either.
-    let is_explained =
-        errors.contains(outdated::HEADING) || matches!(advice, Some(Advice::ResetExercise(_)));
+    let is_explained = matches!(advice, Some(Advice::ResetExercise(_)));
     let restoring =
         (!is_explained).then(|| restore::for_compiler(root, exercise, &errors, failure));
     let advice = restoring.flatten().map(Advice::RestoreFiles).or(advice);
 
     let errors = with_working_cargo_add(exercise, &errors);
-    CompileErrors { errors, advice }.into_messages()
+    CompileErrors { errors, advice }
 }
 
 /// The advice if all supplied files are as they should be. `general` is what the build has found.

@@ -4,9 +4,6 @@ use course::model::{Exercise, Kind};
 
 use course::rust_source::syntax::file::words;
 
-pub const RANDOM_HEADING: &str =
-    "Every run must be repeatable, so its random numbers must be, too.\n";
-
 /// The crates that readers know for random numbers and ids.
 const CRATES: [&str; 15] = [
     "cuid2",

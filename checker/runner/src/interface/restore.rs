@@ -12,8 +12,7 @@ use story::words::uncolored;
 
 use crate::supplied::{ChangedFile, Originals, exercise_folders};
 
-pub const RESTORE_HEADING: &str = "The exercise needs the files that came with it, as they were.";
-pub const MISSING_HEADING: &str = "The file with your code is missing.\n";
+const RESTORE_HEADING: &str = "The exercise needs the files that came with it, as they were.";
 
 const CHECKER: &str = "cargo checker";
 
@@ -90,11 +89,6 @@ pub fn restore_advice(root: &Path, error: &str) -> Option<String> {
     } else {
         advice(&originals, &files, CHECKER)
     }
-}
-
-/// Whether the advice is to restore a file, not to edit the reader's code.
-pub fn advises_reset(messages: &str) -> bool {
-    messages.contains(RESTORE_HEADING) || messages.contains(MISSING_HEADING)
 }
 
 /// The folders of the exercises whose path or package is in a text.

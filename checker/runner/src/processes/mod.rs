@@ -25,7 +25,6 @@ pub fn failed(doing: &str, error: io::Error) -> Error {
 
 /// How a command ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Completion {
     /// `None` if it was killed at the time limit.
     pub status: Option<ExitStatus>,

@@ -52,9 +52,9 @@ impl BuildTarget {
         write_if_changed(&file, b"")?;
         let output = own.cargo(&["check"])?;
         let answer = fs::read_to_string(file).unwrap_or_default();
-        let (target, linker) = answer.split_once('\n').ok_or_else(|| Error::DoesNotBuild {
-            messages: output.complaints(),
-        })?;
+        let (target, linker) = answer
+            .split_once('\n')
+            .ok_or_else(|| Error::DoesNotBuild(output.complaints()))?;
         Ok(BuildTarget {
             target: target.to_owned(),
             linker: (!linker.is_empty()).then(|| linker.into()),

@@ -22,7 +22,6 @@ pub use originals::Originals;
 
 /// A supplied file that differs from its original.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ChangedFile {
     /// Its path in the course.
     pub name: String,

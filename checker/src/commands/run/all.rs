@@ -7,13 +7,13 @@ use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::progress::{self, Standing};
 use crate::report::layout::{WIDTH, row};
-use crate::report::{self, Bar, FullReport, Next};
+use crate::report::{self, Bar, Next, Report};
 use crate::shared_crates;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, ExerciseResult, Graded};
+use runner::grading::{self, Graded};
 use story::text::{count, wrap};
 
 /// Grades every exercise that has progress or whose code is not the stub, and saves the results. The current exercise stays.
@@ -44,18 +44,18 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
         // Where progress was lost, only a pass shows that the reader had reached a later milestone.
         let needs_pass = is_new(exercise) && exercise.is_later_milestone();
         let (kind, words) = match graded {
-            Ok(result) if needs_pass && grading::exit(&result.graded) != Exit::AllPassed => {
+            Ok(result) if needs_pass && grading::exit(&result) != Exit::AllPassed => {
                 continue;
             }
             Ok(result) => {
                 if args.seeds.is_none() {
-                    remember(course, exercise, &result.graded, stamp)?;
+                    remember(course, exercise, &result, stamp)?;
                 }
                 let status = status(exercise, &result, before.record(&exercise.id).passed());
                 all.push((exercise, result));
                 status
             }
-            Err(error @ Error::DoesNotBuild { .. }) => {
+            Err(error @ Error::DoesNotBuild(_)) => {
                 broken.get_or_insert(error);
                 (Kind::CourseFault, "the course does not build".to_owned())
             }
@@ -71,10 +71,10 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
     }
     let reports = all
         .iter()
-        .map(|(exercise, result)| FullReport::new(course, exercise, result, Next::Done));
-    let reports: Vec<FullReport> = reports.collect();
+        .map(|(exercise, result)| Report::new(course, exercise, result, Next::Done));
+    let reports: Vec<Report> = reports.collect();
     // As within one exercise, a failure that the reader can fix comes before a missing verdict.
-    let exits = all.iter().map(|(_, result)| grading::exit(&result.graded));
+    let exits = all.iter().map(|(_, result)| grading::exit(&result));
     let exit = exits.max_by_key(|exit| (is_failure(*exit) || *exit == Exit::CourseBroken, *exit));
     let exit = exit.unwrap_or(Exit::AllPassed);
     let text = match args.format {
@@ -91,11 +91,11 @@ fn is_failure(exit: Exit) -> bool {
 }
 
 /// The mark and the words in an exercise's line.
-fn status(exercise: &Exercise, result: &ExerciseResult, has_passed: bool) -> (Kind, String) {
-    let (graded, notes) = (&result.graded, &result.cost_notes);
+fn status(exercise: &Exercise, graded: &Graded, has_passed: bool) -> (Kind, String) {
+    let notes = graded.cost_notes();
     let (kind, words) = match graded {
-        Graded::DoesNotCompile { .. } => (Kind::Broken, "does not compile".to_owned()),
-        Graded::Ran(results) => {
+        Graded::DoesNotCompile(_) => (Kind::Broken, "does not compile".to_owned()),
+        Graded::Ran { results, .. } => {
             let (earned, possible) = grading::points(results);
             let points = format!("{earned}/{}", count(possible, "point"));
             match grading::primary_failure(exercise, results).map(|told| told.outcome.kind()) {
@@ -111,7 +111,7 @@ fn status(exercise: &Exercise, result: &ExerciseResult, has_passed: bool) -> (Ki
     }
 }
 
-fn summary(reports: &[FullReport], has_passed: impl Fn(&str) -> bool) -> String {
+fn summary(reports: &[Report], has_passed: impl Fn(&str) -> bool) -> String {
     if reports.is_empty() {
         return "You have not started any exercise yet. Start with `cargo checker`.\n".to_owned();
     }

@@ -5,7 +5,7 @@ use std::io::Write;
 use std::slice;
 use std::time::Duration;
 
-use crate::report::{self, Bar, Detail, FullReport};
+use crate::report::{self, Bar, Detail, Report};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use runner::grading::deep::{self, DeepFailure, Depth};
@@ -19,14 +19,14 @@ use tokio::time::timeout;
 /// # Errors
 /// If the suite no longer builds, or if the output cannot be written.
 pub fn search_on(
-    report: &FullReport<'_>,
+    report: &Report<'_>,
     passed: &[ScenarioResult],
     mut options: Options,
     seconds: Option<u64>,
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let (root, exercise) = (report.root, report.exercise);
-    let known_assertion = &report.result.assertion;
+    let known_assertion = report.graded.assertion();
     if let Some(story) = known_assertion {
         writeln!(
             out,
@@ -41,16 +41,16 @@ pub fn search_on(
     )?;
     writeln!(out, "{}\n", report::score(report, passed))?;
     out.flush()?;
-    let suite = match grading::build(root, &exercise.id, options.settings.color, &|_| {})? {
+    let suite = match grading::build(root, &exercise.id, options.color, &|_| {})? {
         Build::Ready { suite } => suite,
-        Build::DoesNotCompile { messages } => {
-            write!(out, "{}", report::does_not_compile(report, &messages))?;
+        Build::DoesNotCompile(errors) => {
+            write!(out, "{}", report::does_not_compile(report, &errors))?;
             return Ok(Exit::DoesNotCompile);
         }
-        Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+        Build::Broken(errors) => return Err(Error::DoesNotBuild(errors)),
     };
     let scan = Scan::of(root, exercise);
-    options.settings.keeps_prints = scan.prints;
+    options.keeps_prints = scan.prints;
 
     let (bar, reached) = (Bar::new(), Cell::default());
     let show = |depth: Depth| {
@@ -97,7 +97,7 @@ pub fn search_on(
     let _ = grading::save(root, exercise, &mut result);
     let story = report::failure(report, &result, Detail::Rows).join("\n");
     writeln!(out, "{story}\n\n{FOUND}")?;
-    Ok(grading::exit(&Graded::Ran(vec![result])))
+    Ok(grading::exit(&Graded::ran(vec![result])))
 }
 
 const FOUND: &str = "Only the deep search found this. It does not change your points.";

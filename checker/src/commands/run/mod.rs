@@ -13,16 +13,16 @@ use super::{chosen, destination, offer, switch_to, warn};
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::origin::Origin;
-use crate::progress::{self, FullProgress, Progress};
+use crate::progress::{self, Progress};
 use crate::report::layout::{WIDTH, field};
-use crate::report::{self, CompilerWarnings, FullReport, Interim, Next, Report};
+use crate::report::{self, CompilerWarnings, Interim, Next, Report};
 use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, Graded, Options, ScenarioResult, Settings, Steps};
+use runner::grading::{self, Graded, Options, ScenarioResult, Steps};
 use story::text::wrap;
 
 /// Grades an exercise and prints the result in the chosen format.
@@ -44,25 +44,25 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
     warn(course, exercise);
     let stamp = progress::stamp(course, exercise);
     let interim = Interim::new(args.format == Format::Text);
-    let result = grading::grade_exercise(&course.root, exercise, &options, &|event| {
+    let graded = grading::grade_exercise(&course.root, exercise, &options, &|event| {
         interim.take_in(event)
     })?;
     drop(interim);
     // Runs with `--seeds` or `--deep` prove less or more than the course asks for.
     if args.seeds.is_none() && args.deep.is_none() {
-        remember(course, exercise, &result.graded, stamp)?;
+        remember(course, exercise, &graded, stamp)?;
         switch_to(course, &exercise.id)?;
     }
-    let report = FullReport::new(course, exercise, &result, Next::Done);
-    if let (Some(seconds), Graded::Ran(results)) = (args.deep, &result.graded)
-        && grading::exit(&result.graded) == Exit::AllPassed
+    let report = Report::new(course, exercise, &graded, Next::Done);
+    if let (Some(seconds), Graded::Ran { results, .. }) = (args.deep, &graded)
+        && grading::exit(&graded) == Exit::AllPassed
     {
         return search_on(&report, results, options, seconds, out);
     }
     let text = match args.format {
         Format::Text => {
             let warnings = CompilerWarnings::of(course, exercise);
-            report::text_with_warnings(&report, &warnings, &bearings(course, &report, &before)?)
+            report::text(&report, &warnings, &bearings(course, &report, &before)?)
         }
         Format::Json => report::as_json(&report),
         Format::Junit => report::as_junit(&[report]),
@@ -79,7 +79,7 @@ pub fn run(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Write) -
             "\nThat was your current exercise. For this folder's, run `cargo checker run .`"
         )?;
     }
-    Ok(grading::exit(&result.graded))
+    Ok(grading::exit(&graded))
 }
 
 /// The paragraphs that accompany the report: what to read for a stub, whether the current exercise has changed, and the last screen.
@@ -92,7 +92,7 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<V
         parts.push(offer.trim().lines().map(str::to_owned).collect());
     }
 
-    let is_unwritten = matches!(report.graded, Graded::Ran(results)
+    let is_unwritten = matches!(report.graded, Graded::Ran { results, .. }
         if grading::primary_failure(exercise, results).is_some_and(|told| told.outcome.kind() == Kind::NotImplemented));
     let is_new_milestone = before.has_just_reached(course, exercise)
         && grading::exit(report.graded) != Exit::AllPassed;
@@ -121,12 +121,12 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<V
 }
 
 fn options(course: &Course, args: &RunArgs, color: Color) -> Result<Options> {
-    let mut options = Options::new(Settings {
+    let mut options = Options {
         seeds: args.seeds.or(course.grading.seeds),
         secret: args.fresh.then(grading::fresh_secret).transpose()?,
         color: color.stdout && args.format == Format::Text,
-        ..Settings::new(&course.grading)
-    });
+        ..Options::new(&course.grading)
+    };
 
     // Other formats include every story. With other seeds, `replay` could not find one again.
     options.defers_stories = args.format == Format::Text && !args.fresh && args.seeds.is_none();
@@ -143,9 +143,9 @@ pub fn remember(
     graded: &Graded,
     stamp: String,
 ) -> Result<()> {
-    progress::update_full(&course.root, |progress| {
+    progress::update(&course.root, |progress| {
         // Code that does not compile is not an attempt.
-        if let Graded::Ran(results) = graded {
+        if let Graded::Ran { results, .. } = graded {
             if read_milestone(exercise).is_some() {
                 remember_milestone(exercise, results, progress);
             }
@@ -164,11 +164,7 @@ pub fn remember(
 }
 
 /// Saves the reader's step, and whose design has passed.
-fn remember_milestone(
-    exercise: &Exercise,
-    results: &[ScenarioResult],
-    progress: &mut FullProgress,
-) {
+fn remember_milestone(exercise: &Exercise, results: &[ScenarioResult], progress: &mut Progress) {
     let has_passed = progress.record(&exercise.id).passed();
     let record = progress.milestones.entry(exercise.id.clone()).or_default();
 

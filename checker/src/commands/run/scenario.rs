@@ -7,7 +7,7 @@ use super::options;
 use crate::cli::{Format, RunArgs};
 use crate::color::Color;
 use crate::commands::{chosen, destination, warn};
-use crate::report::{self, Bar, FullReport, Next};
+use crate::report::{self, Bar, Next, Report};
 use crate::{progress, shared_crates};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -45,33 +45,32 @@ pub fn run_scenario(
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
     let build = match &own_test {
-        Some(test) => block_on(test.build(root, &[], options.settings.color, &show))??,
-        None => grading::build(root, &exercise.id, options.settings.color, &show)?,
+        Some(test) => block_on(test.build(root, &[], options.color, &show))??,
+        None => grading::build(root, &exercise.id, options.color, &show)?,
     };
-    let result = match build {
+    let graded = match build {
         Build::Ready { suite } => {
             let scenarios = slice::from_ref(scenario);
             block_on(grader::grade_built(
                 root, exercise, &suite, scenarios, &options, &show,
             ))?
         }
-        Build::DoesNotCompile { messages } => Graded::DoesNotCompile {
-            messages: with_required_edits(root, exercise, messages),
+        Build::DoesNotCompile(errors) => {
+            Graded::DoesNotCompile(with_required_edits(root, exercise, errors))
         }
-        .into(),
-        Build::Broken { messages } => return Err(Error::DoesNotBuild { messages }),
+        Build::Broken(errors) => return Err(Error::DoesNotBuild(errors)),
     };
     drop(bar);
     if let Some(test) = &own_test {
-        test.expect_verdict(&result.graded)?;
+        test.expect_verdict(&graded)?;
     }
 
-    let report = FullReport::new(course, exercise, &result, Next::Done);
+    let report = Report::new(course, exercise, &graded, Next::Done);
     let text = match args.format {
         Format::Text => report::one_scenario(&report),
         Format::Json => report::as_json(&report),
         Format::Junit => report::as_junit(&[report]),
     };
     out.write_all(text.as_bytes())?;
-    Ok(grading::exit(&result.graded))
+    Ok(grading::exit(&graded))
 }

@@ -10,11 +10,11 @@ use super::layout::{WIDTH, field, verbatim};
 use super::outcome::{command_to_replay, details, has_plan, way_on};
 use super::story::{Form, Told};
 use super::text::{edit_or_not, heading, score};
-use super::{Detail, FullReport, Report};
+use super::{Detail, Report};
 
 /// The whole report. `notes` are paragraphs that go between the story and the hint.
 pub(super) fn failed_run(
-    report: &FullReport<'_>,
+    report: &Report<'_>,
     results: &[ScenarioResult],
     told: &ScenarioResult,
     notes: Vec<Vec<String>>,

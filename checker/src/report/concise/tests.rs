@@ -3,8 +3,10 @@ use formats::plan::Fault;
 use formats::record::{Run, Story};
 use runner::grading::{Graded, Outcome};
 
-use crate::report::tests::{not_implemented, one_failure, recorded, results, stuck, with_report};
-use crate::report::{Detail, Next, replay, text};
+use crate::report::tests::{
+    not_implemented, one_failure, recorded, replay, results, stuck, text, with_report,
+};
+use crate::report::{Detail, Next};
 
 fn run(graded: &Graded) -> String {
     with_report(graded, Kind::Node, Next::Done, text)
@@ -22,7 +24,7 @@ fn has_label(report: &str, label: &str) -> bool {
 #[test]
 fn a_run_starts_with_the_failure_and_ends_with_the_hint_the_points_and_one_step() {
     let failure = || Outcome::Broken(Box::new(recorded("duplicate")));
-    let graded = Graded::Ran(results([Outcome::Passed, failure(), failure()]));
+    let graded = Graded::ran(results([Outcome::Passed, failure(), failure()]));
     let report = run(&graded);
 
     assert!(report.starts_with("✗ The answer to this call"), "{report}");
@@ -109,7 +111,7 @@ fn a_call_without_a_row_is_listed() {
 
 #[test]
 fn a_failure_that_replay_cannot_list_is_named() {
-    let graded = Graded::Ran(results([
+    let graded = Graded::ran(results([
         not_implemented(),
         not_implemented(),
         Outcome::NeverReturns(stuck()),

@@ -11,7 +11,7 @@ use crate::watch::verdict::Verdict;
 use crate::watch::{inspection, search};
 use course::error::Result;
 use course::model::Scenario;
-use runner::grading::{ExerciseResult, Graded, ScenarioResult, forget_results};
+use runner::grading::{Graded, ScenarioResult, forget_results};
 
 impl<'c> Session<'c> {
     /// Grades the saved code from the beginning, and shows that.
@@ -55,7 +55,7 @@ impl<'c> Session<'c> {
         self.refresh()
     }
 
-    fn carry_over(&mut self, pass: ExerciseResult) -> Result<Step> {
+    fn carry_over(&mut self, pass: Graded) -> Result<Step> {
         let grading = self.grader.carry_over(self.exercise, pass);
         // Its stamp must not cover an edit that has not been noticed yet.
         if !self.changes.is_code_current() {
@@ -159,15 +159,15 @@ impl<'c> Session<'c> {
         }
     }
 
-    fn end(&mut self, mut ended: Grading<'c>, result: Result<ExerciseResult>) -> Result<Step> {
-        let graded = result.as_ref().map(|result| &result.graded);
+    fn end(&mut self, mut ended: Grading<'c>, result: Result<Graded>) -> Result<Step> {
+        let graded = result.as_ref();
         if let Ok(graded) = graded {
             commands::remember(self.course, self.exercise, graded, ended.stamp.clone())?;
             let progress = commands::switch_to(self.course, &self.exercise.id)?;
             self.context
                 .after_grading(self.course, self.exercise, progress);
         }
-        if let Ok(Graded::Ran(results)) = graded {
+        if let Ok(Graded::Ran { results, .. }) = graded {
             let earliest = self.context.steps.earliest_failure(results);
             self.earliest = earliest.and_then(|it| self.exercise.scenario(&it.test));
             self.last_story = None;

@@ -31,7 +31,7 @@ use crate::progress;
 use crate::terminal::{Editor, plain, size};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::{self, Optimizer, Options, ScenarioResult, Settings};
+use runner::grading::{self, Optimizer, Options, ScenarioResult};
 use runner::processes::Interruption;
 
 /// Watches until the reader quits, or asks for a pause with the exercise. Begins by showing `message`.
@@ -60,10 +60,10 @@ pub async fn run<'c>(
     let mut terminal = Terminal::borrow().map_err(unusable)?;
     terminal.show("")?;
     let mut inputs = Inputs::start();
-    let mut options = Options::new(Settings {
+    let mut options = Options {
         color: color.stdout,
-        ..Settings::new(&course.grading)
-    });
+        ..Options::new(&course.grading)
+    };
     options.defers_stories = true;
     let grader = Grader {
         course,

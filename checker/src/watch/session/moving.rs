@@ -10,7 +10,7 @@ use crate::watch::verdict::Verdict;
 use crate::{commands, progress, report};
 use course::error::Result;
 use course::model::Exercise;
-use runner::grading::ExerciseResult;
+use runner::grading::Graded;
 
 impl<'c> Session<'c> {
     /// Moves to the next exercise on the reader's path, or at its end to the last screen.
@@ -79,7 +79,7 @@ impl<'c> Session<'c> {
     pub(super) fn end_elsewhere(
         &mut self,
         ended: Grading<'c>,
-        result: Result<ExerciseResult>,
+        result: Result<Graded>,
     ) -> Result<Step> {
         if ended.has_moved_lines {
             let is_unchanged = ended.stamp == progress::stamp(self.course, ended.exercise);
@@ -93,7 +93,7 @@ impl<'c> Session<'c> {
             return Ok(Step::Stay);
         }
 
-        if let Ok(ExerciseResult { graded, .. }) = &result {
+        if let Ok(graded) = &result {
             commands::remember(self.course, ended.exercise, graded, ended.stamp.clone())?;
             let progress = progress::read(&self.course.root)?;
             self.context

@@ -8,7 +8,7 @@ use crate::watch::grading::Job;
 use crate::watch::screen::View;
 use course::error::Result;
 use course::model::Scenario;
-use runner::grading::{self, ExerciseResult, Options, grader};
+use runner::grading::{self, Graded, Options, grader};
 
 /// Why scenarios run again.
 #[derive(Clone, Copy)]
@@ -19,7 +19,7 @@ pub(super) enum Purpose {
     DeferredStories,
 }
 
-pub(super) type Rerun<'c> = Job<'c, (Purpose, Result<ExerciseResult>)>;
+pub(super) type Rerun<'c> = Job<'c, (Purpose, Result<Graded>)>;
 
 impl Session<'_> {
     /// Replays the failure that is shown, with its shrunk plan.
@@ -32,7 +32,7 @@ impl Session<'_> {
         let mut options = self.grader.options.clone();
         let shown = self.verdict.failure();
         let plan = shown.map(|failure| grading::plan_of(&self.course.root, self.exercise, failure));
-        options.settings.plan = plan.filter(|plan| plan.exists());
+        options.plan = plan.filter(|plan| plan.exists());
         self.start_rerun(Purpose::Replay, vec![scenario.clone()], options)
     }
 
@@ -76,15 +76,11 @@ impl Session<'_> {
         self.show(self.view.clone())
     }
 
-    pub(super) fn end_rerun(
-        &mut self,
-        purpose: Purpose,
-        result: Result<ExerciseResult>,
-    ) -> Result<Step> {
+    pub(super) fn end_rerun(&mut self, purpose: Purpose, result: Result<Graded>) -> Result<Step> {
         self.rerun = None;
         match (purpose, result) {
             (_, Err(error)) => self.show(View::Aside(error.to_string())),
-            (Purpose::Replay, Ok(result)) => self.show(View::Aside(report::analyzed_replay(
+            (Purpose::Replay, Ok(result)) => self.show(View::Aside(report::replay(
                 &self.verdict.report(&result),
                 Detail::Diagram,
                 &Analysis::default(),

@@ -71,9 +71,8 @@ pub fn designs(designs: &[Design], built: &Built) -> Result<Vec<Probed>> {
         let mut took = Vec::new();
         for scenario in &design.variant.exercise.scenarios {
             let begun = Instant::now();
-            let runs = probe.run_own(slice::from_ref(scenario), |settings| {
-                settings.shrinks = false
-            })?;
+            let runs =
+                probe.run_own(slice::from_ref(scenario), |options| options.shrinks = false)?;
             if !runs[0].has_passed() {
                 return Err(unsound(design, "pass"));
             }
@@ -126,7 +125,7 @@ pub fn mutants<'d>(
         let mut failing = exercise.scenarios.clone();
         failing.retain(|scenario| scenario.test == found.result.test);
         let original = &built.originals[mutant.design];
-        let again = original.run_own(&failing, |settings| deep::round(settings, &found.secret))?;
+        let again = original.run_own(&failing, |options| deep::round(options, &found.secret))?;
         let file = design.folder.join(format!("hole-{}.rs", mutant.number));
         write_if_changed(&file, program.variant.code.as_bytes())?;
         let hole = Fate::Hole {
@@ -169,9 +168,9 @@ fn passes(
 
     // These need no time limit: a mutant that gets here is not much slower than its design.
     for (scenario, own) in passed {
-        let runs = program.run_extended(slice::from_ref(scenario), vec![own], |settings| {
-            settings.shrinks = false;
-            settings.patience = patience;
+        let runs = program.run_extended(slice::from_ref(scenario), vec![own], |options| {
+            options.shrinks = false;
+            options.patience = patience;
         })?;
         if !runs[0].has_passed() {
             return Ok(Some(false));

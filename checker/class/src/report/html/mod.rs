@@ -35,12 +35,7 @@ const SCRIPT: &str = include_str!("class.js");
 const SCRIPT_HASH: &str = "TK257yMiaS9lW9SOgAo/m6uNMnSUbZ67w2ZbQ28kWEk=";
 
 /// The report as one self-contained HTML document.
-pub fn html(lines: &[Line], about: &About) -> String {
-    html_with(lines, about, Unassigned::default())
-}
-
-/// Like [`html`], and shows the work that counts for no student.
-pub(crate) fn html_with(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String {
+pub fn html(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String {
     let class = Class::new(lines, about, unassigned);
     let mut pairs = pairs(lines, LEAST);
     // The members of a group have the same file, and may.

@@ -127,13 +127,13 @@ fn another_version_of_a_module_leaves_a_doubt_and_an_equal_copy_does_not() {
         ("src/storage/mod.rs", "mod.rs"),
     ] {
         let found = program("mod storage;", files![used => OLD, other => NEW]);
-        assert!(found.has_doubled_module(), "{other}: {found:?}");
+        assert!(found.has_doubled_module, "{other}: {found:?}");
         let copy = format!("// By Ada.\r\n{OLD}\r\n");
         assert_graded(&program("mod storage;", files![used => OLD, other => copy]));
     }
 
     let files = files!["src/history.rs" => OLD, "history.rs" => NEW];
-    assert!(program("mod history;", files).has_doubled_module());
+    assert!(program("mod history;", files).has_doubled_module);
 }
 
 #[test]

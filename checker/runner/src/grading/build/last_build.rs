@@ -17,6 +17,7 @@ use crate::cache::{Entry, Key};
 use crate::cargo::{BuildLock, CARGO_LOCKS, DepInfo, LockedBuild, Snapshot, Warning};
 use crate::cargo::{BuildStart, build_folder_of, compiler_errors, forget_fingerprint};
 use crate::grading::event::Event;
+use crate::interface::CompileErrors;
 
 /// The last build of a package.
 pub struct LastBuild<'a> {
@@ -92,7 +93,7 @@ impl<'a> LastBuild<'a> {
 
     /// Records a build by `cargo --verbose`, if it has succeeded.
     pub fn record(&self, locked: &LockedBuild, build: &Build) {
-        let package = locked.full.output.packages.get(self.package);
+        let package = locked.output.packages.get(self.package);
         let output = package.and_then(|package| package.program("test", "grade"));
         let (Build::Ready { suite }, Some(package), Some(output)) = (build, package, output) else {
             return;
@@ -117,7 +118,7 @@ impl<'a> LastBuild<'a> {
 
     /// Adds the snapshots and the commands, unless some input of the build is unknown.
     fn add_inputs(&self, record: &mut BuildRecord, locked: &LockedBuild) -> Option<()> {
-        let output = &locked.full.output;
+        let output = &locked.output;
         let (mut inputs, mut libraries) = (configuration(self.root)?, compilers(self.root)?);
         let (mut sources, mut commands) = (Vec::new(), Vec::new());
         let mut has_other_macros = false;
@@ -209,7 +210,9 @@ impl<'a> LastBuild<'a> {
             }
             if !succeeded {
                 let messages = compiler_errors(&stderr).filter(|_| is_library)?;
-                return Some(Build::DoesNotCompile { messages });
+                return Some(Build::DoesNotCompile(CompileErrors::without_advice(
+                    messages,
+                )));
             }
             sources.append(&mut info.files);
         }

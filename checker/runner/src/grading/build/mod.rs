@@ -21,9 +21,9 @@ use tokio::sync::Notify;
 
 use self::last_build::LastBuild;
 use super::event::Event;
-use crate::cargo::{Call, LockedBuild, Severity, call_in_full};
+use crate::cargo::{Call, LockedBuild, Severity, call_locked};
 use crate::interface::{Advice, CompileErrors};
-use course::error::Result;
+use course::error::{BuildErrors, Result};
 
 /// The result of a build.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,15 +34,9 @@ pub enum Build {
         suite: PathBuf,
     },
     /// The learner's crate does not compile, or the suite does not compile against it.
-    DoesNotCompile {
-        /// The compiler's messages, as cargo shows them.
-        messages: String,
-    },
+    DoesNotCompile(CompileErrors),
     /// Something else does not build: a dependency, a manifest, cargo itself.
-    Broken {
-        /// The error messages.
-        messages: String,
-    },
+    Broken(BuildErrors),
 }
 
 /// Builds the suite of `package`. See [`super::build`].
@@ -148,13 +142,13 @@ async fn cargo(
         color,
         ..Call::new(root, &arguments)
     };
-    let locked = call_in_full(wanted, &|doing| on_event(Event::Cargo(doing))).await?;
-    warnings::store(root, package, &locked.full.warnings);
+    let locked = call_locked(wanted, &|doing| on_event(Event::Cargo(doing))).await?;
+    warnings::store(root, package, &locked.output.warnings);
     Ok(locked)
 }
 
 fn result(root: &Path, locked: &LockedBuild, package: &str) -> Build {
-    let output = &locked.full.output;
+    let output = &locked.output;
     let built = output.packages.get(package).cloned().unwrap_or_default();
     if let Some(suite) = built.program("test", "grade")
         && output.succeeded
@@ -171,22 +165,13 @@ fn result(root: &Path, locked: &LockedBuild, package: &str) -> Build {
         errors.iter().map(|error| error.text.as_str()).collect()
     };
     if !own.is_empty() {
-        Build::DoesNotCompile {
-            messages: texts(&own),
-        }
+        Build::DoesNotCompile(CompileErrors::without_advice(texts(&own)))
     } else if !suites.is_empty() {
-        // An outdated suite is not the learner's fault.
-        let is_outdated = suites.iter().any(|error| error.is_outdated());
-        let errors = CompileErrors {
+        Build::DoesNotCompile(CompileErrors {
             errors: texts(&suites),
-            advice: (!is_outdated).then_some(Advice::RestoreContract),
-        };
-        Build::DoesNotCompile {
-            messages: errors.into_messages(),
-        }
+            advice: Some(Advice::RestoreContract),
+        })
     } else {
-        Build::Broken {
-            messages: output.complaints(),
-        }
+        Build::Broken(output.complaints())
     }
 }

@@ -35,7 +35,6 @@ static IS_CLAIMED: AtomicBool = AtomicBool::new(false);
 
 /// Optimizes the simulator on a thread of its own. Dropping it kills the compiler.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Optimizer {
     root: PathBuf,
     /// Dropping the sender ends the thread.

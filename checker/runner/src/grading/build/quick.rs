@@ -80,6 +80,6 @@ async fn quick_build(
     let built = result(root, &locked, package);
     last.record(&locked, &built);
 
-    let is_wanted = is_interactive || locked.full.compiled.contains("simulator");
-    Ok(Some(built).filter(|built| is_wanted && !matches!(built, Build::Broken { .. })))
+    let is_wanted = is_interactive || locked.output.compiled.contains("simulator");
+    Ok(Some(built).filter(|built| is_wanted && !matches!(built, Build::Broken(_))))
 }

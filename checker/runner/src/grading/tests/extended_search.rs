@@ -1,7 +1,7 @@
 //! Tests of how the parts of extended searches are scheduled and counted.
 
 use super::*;
-use crate::grading::cancellable;
+use crate::grading::grader;
 
 /// What a grading did.
 struct Observed {
@@ -11,9 +11,9 @@ struct Observed {
     announced: Vec<Outcome>,
 }
 
-fn observe(tests: &[&str], settings: &Settings) -> Observed {
+fn observe(tests: &[&str], options: &Options) -> Observed {
     let folder = tempfile::tempdir().unwrap();
-    if settings.jobs > 1 {
+    if options.jobs > 1 {
         fs::write(folder.path().join("concurrent"), "").unwrap();
     }
 
@@ -24,7 +24,7 @@ fn observe(tests: &[&str], settings: &Settings) -> Observed {
         }
     };
     let scenarios = Vec::from_iter(tests.iter().copied().map(scenario));
-    let runs = cancellable::run_recorded(suite().0, folder.path(), &scenarios, settings, &on_event);
+    let runs = grader::run_all(suite().0, folder.path(), &scenarios, options, &on_event);
 
     Observed {
         runs: block_on(runs).unwrap(),
@@ -33,8 +33,8 @@ fn observe(tests: &[&str], settings: &Settings) -> Observed {
     }
 }
 
-fn with_jobs(jobs: usize) -> Settings {
-    Settings { jobs, ..settings() }
+fn with_jobs(jobs: usize) -> Options {
+    Options { jobs, ..options() }
 }
 
 #[test]
@@ -92,11 +92,11 @@ fn in_a_class_a_shallow_bug_hides_no_deep_one() {
         }
     }
 
-    let settings = Settings {
+    let options = Options {
         launch: Launch::Confined(std::sync::Arc::new(Shell)),
         ..with_jobs(1)
     };
-    let runs = observe(&["breaks_in_two_parts", "breaks"], &settings).runs;
+    let runs = observe(&["breaks_in_two_parts", "breaks"], &options).runs;
     assert!(matches!(runs[0].result.outcome, Outcome::Broken(_)));
 }
 
@@ -118,14 +118,22 @@ fn a_part_without_a_verdict_is_explained_and_never_passes() {
 #[cfg(target_os = "linux")]
 #[test]
 fn the_parts_share_one_limit_on_processor_time() {
-    use crate::grading::process_options::limiting_extended_search;
-
     let (suite, folder) = suite();
-    let (scenarios, settings) = ([scenario("computes_in_every_part")], with_jobs(1));
-    let runs = cancellable::run_recorded(suite, folder, &scenarios, &settings, &|_| {});
+    let scenarios = [scenario("computes_in_every_part")];
+    let options = Options {
+        // No single part can reach this limit, and all together need a hundred times as much.
+        extended_search_limit: Some(Duration::from_millis(200)),
+        ..with_jobs(1)
+    };
 
-    // No single part can reach this limit, and all together need a hundred times as much.
-    let runs = block_on(limiting_extended_search(Duration::from_millis(200), runs)).unwrap();
+    let runs = block_on(grader::run_all(
+        suite,
+        folder,
+        &scenarios,
+        &options,
+        &|_| {},
+    ))
+    .unwrap();
     let Outcome::NoVerdict { reason } = &runs[0].result.outcome else {
         panic!("{runs:?}");
     };

@@ -1,4 +1,4 @@
-//! Facts that released types and formats carry only as text.
+//! What a standard scenario declares, but never tries.
 
 use formats::extended_search::SearchNote;
 
@@ -22,9 +22,4 @@ impl From<SearchNote> for Unused {
         }
         unused
     }
-}
-
-/// Whether the messages of a `Rejected` variant include an edit for code from an earlier release.
-pub fn has_upgrade_advice(messages: &str) -> bool {
-    messages.contains(runner::outdated::HEADING)
 }

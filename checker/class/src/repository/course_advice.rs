@@ -1,17 +1,4 @@
-//! Facts that released types and files carry only as text. No other module knows these words.
-
-/// `Found::doubt` and the attempts in a gradebook have no field for the kind of a doubt.
-const OTHER_VERSION: &str = "may be meant to replace the module";
-
-/// The doubt that an unused file is another version of a module.
-pub fn doubled_module(unused: &str, module: &str, advice: &str) -> String {
-    format!("`{unused}` {OTHER_VERSION} `{module}`. {advice}")
-}
-
-/// Whether [`doubled_module`] has written this doubt.
-pub fn is_doubled_module(doubt: &str) -> bool {
-    doubt.contains(OTHER_VERSION)
-}
+//! Removes advice that applies only in the course from the tests that a repository gets.
 
 /// Removes the parts of a test's opening comment that apply only in the course. Readers copy the
 /// sample test, so any of their tests can have them, in the words of an earlier release.

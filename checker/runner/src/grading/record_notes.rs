@@ -9,7 +9,6 @@ use crate::grading::outcome::{Crash, Outcome};
 
 impl ScenarioRun {
     /// What the suite has reported beside its verdict.
-    #[doc(hidden)]
     pub fn notes(&self) -> Notes {
         let line = str::from_utf8(&self.record).unwrap_or_default();
         if self.has_passed() {

@@ -2,55 +2,80 @@
 
 use formats::cost_note::CostNote;
 
-use super::outcome::{Graded, ScenarioResult};
+use super::outcome::ScenarioResult;
 use super::scenario::ScenarioRun;
+use crate::interface::CompileErrors;
 
-/// The result of grading an exercise.
+/// The result for an exercise: whether it compiled and, if so, what its suite has found.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct ExerciseResult {
-    /// The verdicts, which alone decide the points and the exit code.
-    pub graded: Graded,
-    /// The notes on passes that were expensive or cut short.
-    pub cost_notes: CostNotes,
-    /// The story of a broken assertion, unless the primary failure already shows one.
-    pub assertion: Option<ScenarioResult>,
-    /// The tests whose stories are deferred.
-    pub(super) deferred: Vec<String>,
+pub enum Graded {
+    /// The learner's crate does not compile.
+    DoesNotCompile(CompileErrors),
+    /// It compiled and its suite ran.
+    Ran {
+        /// One result per scenario, in the order of the manifest. They alone decide the points and
+        /// the exit code.
+        results: Vec<ScenarioResult>,
+        /// The notes on passes that were expensive or cut short.
+        cost_notes: CostNotes,
+        /// The story of a broken assertion, unless the primary failure already shows one.
+        assertion: Option<Box<ScenarioResult>>,
+        /// The tests whose stories are deferred.
+        deferred: Vec<String>,
+    },
 }
 
-impl ExerciseResult {
+impl Graded {
+    /// These results, without any notes.
+    pub fn ran(results: Vec<ScenarioResult>) -> Graded {
+        Graded::Ran {
+            results,
+            cost_notes: CostNotes::default(),
+            assertion: None,
+            deferred: Vec::new(),
+        }
+    }
+
+    /// The notes on passes that were expensive or cut short.
+    pub fn cost_notes(&self) -> &CostNotes {
+        static NONE: CostNotes = CostNotes {
+            by_test: Vec::new(),
+        };
+        match self {
+            Graded::Ran { cost_notes, .. } => cost_notes,
+            Graded::DoesNotCompile(_) => &NONE,
+        }
+    }
+
+    /// The story of a broken assertion, unless the primary failure already shows one.
+    pub fn assertion(&self) -> Option<&ScenarioResult> {
+        match self {
+            Graded::Ran { assertion, .. } => assertion.as_deref(),
+            Graded::DoesNotCompile(_) => None,
+        }
+    }
+
     /// Whether the story of this test's failure is deferred, because an earlier step fails, too.
     /// Such a story may be huge. To get one that people can read, grade its scenario alone.
     pub fn is_deferred(&self, test: &str) -> bool {
-        self.deferred.iter().any(|deferred| deferred == test)
+        matches!(self, Graded::Ran { deferred, .. } if deferred.iter().any(|other| other == test))
     }
 
     /// Replaces a deferred story with the failure of its scenario, graded alone.
     pub fn complete(&mut self, failure: ScenarioResult) {
-        if let Graded::Ran(results) = &mut self.graded
+        if let Graded::Ran {
+            results, deferred, ..
+        } = self
             && let Some(result) = results.iter_mut().find(|it| it.test == failure.test)
         {
-            self.deferred.retain(|test| *test != failure.test);
+            deferred.retain(|test| *test != failure.test);
             *result = failure;
-        }
-    }
-}
-
-impl From<Graded> for ExerciseResult {
-    fn from(graded: Graded) -> ExerciseResult {
-        ExerciseResult {
-            graded,
-            cost_notes: CostNotes::default(),
-            assertion: None,
-            deferred: Vec::new(),
         }
     }
 }
 
 /// The notes on expensive passes, each with the test of its scenario. Default: none.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct CostNotes {
     by_test: Vec<(String, CostNote)>,
 }
