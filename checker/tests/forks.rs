@@ -170,7 +170,7 @@ fn a_merge_is_recorded_only_if_it_has_both_sides() {
         reader.commit();
         let own = reader.git(&["rev-parse", "HEAD"]);
         world.release();
-        reader.update(&[]);
+        reader.update(&["--from", "origin"]);
         let found = reader.git(&["log", "-1", "--format=%P"]);
         assert_eq!(found.split(' ').count(), parents, "{name}");
         assert_has(&reader.git(&["log", "--format=%H", "--", name]), &own);
@@ -194,8 +194,7 @@ fn a_damaged_record_is_named() {
 fn the_source_is_remembered_by_its_address() {
     let world = World::new();
     let reader = world.clone("reader");
-    reader.update(&[]);
-    assert!(!reader.has(RECORD), "nobody has confirmed `origin`");
+    assert_refused(&reader, &[], 2, "cargo checker update --from origin");
     reader.update(&["--from", "origin"]);
     world.fork("other");
     reader.git(&["remote", "set-url", "origin", &world.at("own.git").url()]);
@@ -289,7 +288,7 @@ fn unusual_repositories_are_updated() {
             reader.git(&["config", "core.hooksPath", hooks.to_str().unwrap()]);
         }
         world.release();
-        reader.update(&[]);
+        reader.update(&["--from", "origin"]);
         reader.assert_is(&world.course, &work);
     }
 }
@@ -337,11 +336,16 @@ fn the_commit_is_signed_if_git_signs_commits() {
     world.release();
     reader.git(&["config", "commit.gpgSign", "true"]);
     reader.git(&["config", "gpg.program", "false"]);
-    assert_refused(&reader, &[], 5, "git config commit.gpgSign false");
+    assert_refused(
+        &reader,
+        &["--from", "origin"],
+        5,
+        "git config commit.gpgSign false",
+    );
 
     let sign = "cat >/dev/null; printf '\\n[GNUPG:] SIG_CREATED \\n' >&2; echo a-signature";
     let program = world.script("sign", sign).join("sign");
     reader.git(&["config", "gpg.program", program.to_str().unwrap()]);
-    reader.update(&[]);
+    reader.update(&["--from", "origin"]);
     assert_has(&reader.git(&["cat-file", "commit", "HEAD"]), "a-signature");
 }

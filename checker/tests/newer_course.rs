@@ -29,7 +29,7 @@ fn left_over(world: &World) -> impl Iterator<Item = (String, String)> {
 fn committed_staged_and_uncommitted_work_stays_as_it_is() {
     let world = World::new();
     let reader = world.clone("reader");
-    assert_has(&reader.update(&[]), UP_TO_DATE);
+    assert_has(&reader.update(&["--from", "origin"]), UP_TO_DATE);
     let work = reader.work();
     world.release();
     insta::assert_snapshot!(reader.update(&[]));
@@ -57,7 +57,7 @@ fn a_branch_without_commits_of_its_own_just_moves() {
     let reader = world.clone("reader");
     reader.write(&code("one"), &answer("42"));
     world.release();
-    reader.update(&[]);
+    reader.update(&["--from", "origin"]);
     let head = |folder: &Folder| folder.git(&["rev-parse", "HEAD"]);
     assert_eq!(head(&reader), head(&world.course));
     assert_eq!(
@@ -137,7 +137,7 @@ fn students_get_a_new_week_from_a_folder_or_an_unrelated_repository() {
     zip.assert_is(&world.course, &work);
     world.course.init();
     let work = clone.work();
-    clone.update(&[]);
+    clone.update(&["--from", "origin"]);
     clone.assert_is(&world.course, &work);
     assert_eq!(clone.git(&["status", "--short"]), STATUS);
     assert!(!zip.has(".faultline/backups") && !clone.has(".faultline/backups"));
@@ -202,7 +202,7 @@ fn edited_files_and_files_in_the_way_are_kept_or_backed_up() {
     let lock = course.append("Cargo.lock", "\n[[package]]\nname = \"fresh\"\n");
     course.commit();
 
-    let text = reader.update(&[]);
+    let text = reader.update(&["--from", "origin"]);
     for (contents, name) in replaced {
         assert_eq!(reader.read(&format!("{BACKUPS}/{name}")), contents);
         assert_has(&text, &format!("\n  {name}\n"));
@@ -233,7 +233,7 @@ fn work_follows_a_renamed_exercise_and_outlives_a_removed_one() {
     }
     course.list(&["one", "two", "drei", "crlf"]);
     course.commit();
-    let text = reader.update(&[]);
+    let text = reader.update(&["--from", "origin"]);
     assert_has(&text, "three is now drei");
     assert_has(&text, "Removed exercises:\n  half, idle\n");
     for name in ["src/lib.rs", "src/more.rs"] {
@@ -333,7 +333,7 @@ fn conflict_markers_get_advice_that_works() {
         reader.git(&["add", "course.toml"]);
         reader.git(&[what, "--abort"]);
     }
-    reader.update(&[]);
+    reader.update(&["--from", "origin"]);
     assert_eq!(reader.read(&code("one")), answer("42"));
     reader.write(PROGRESS, "format = 1\n<<<<<<< a\n=======\n>>>>>>> b\n");
     assert_has(

@@ -116,7 +116,7 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
             anyway.unwrap_or_default()
         )));
     }
-    let mut is_confirmed = sign.is_none();
+    let is_confirmed = sign.is_none();
     if let Origin::Unconfirmed(remote) = &origin {
         match origin::ask(remote, &fetched)? {
             Some(true) => {}
@@ -125,7 +125,13 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
                     "the course's source is not known yet. Nothing was changed.\n\n{NAME_THE_COURSE}"
                 )));
             }
-            None => is_confirmed = false,
+            None => {
+                return Err(Error::Usage(format!(
+                    "cannot tell whether {name} is the course, or your own fork or copy\n\
+                     Nothing was changed. If it is the course, run:\n\n  \
+                     cargo checker update --from {remote}\n\n{NAME_THE_COURSE}"
+                )));
+            }
         }
     }
     // A repository that holds only the reader's own files has nothing to learn from an update.
@@ -145,16 +151,6 @@ fn try_to_prepare(root: &Path, args: &UpdateArgs) -> Result<Journal> {
         own: &own,
         new: &new,
     };
-    if let Origin::Unconfirmed(remote) = &origin
-        && !is_confirmed
-        && !origin::suits_a_script(&new, &known, &fetched)
-    {
-        return Err(Error::Usage(format!(
-            "cannot tell whether {name} is the course, or your own fork or copy\n\
-             Nothing was changed. If it is the course, run:\n\n  \
-             cargo checker update --from {remote}\n\n{NAME_THE_COURSE}"
-        )));
-    }
     let objection = suspect::objection((&own, &new), &record, &known, git, &fetched);
     if let Some(objection) = objection.filter(|_| !args.force) {
         return Err(Error::Usage(format!(

@@ -6,13 +6,10 @@ use std::io::{self, IsTerminal, Write};
 
 use course::error::{Error, Result};
 
-use super::action::is_work;
 use super::git::Git;
-use super::known::Known;
 use super::record::Record;
 use super::source::Fetched;
-use super::tree::{EXPORT, Tree, split};
-use super::version::last_update;
+use super::tree::Tree;
 use crate::cli::UpdateArgs;
 
 /// Where to take the course from.
@@ -95,24 +92,4 @@ pub fn ask(remote: &str, fetched: &Fetched) -> Result<Option<bool>> {
     })?;
     let answer = answer.trim().to_lowercase();
     Ok(Some(answer == "y" || answer == "yes"))
-}
-
-/// Whether a script may take an unconfirmed remote, as released scripts do in a plain clone.
-///
-/// Nothing of such an update is recorded as the course's, so even a wrong answer brings only what `git pull` would.
-pub fn suits_a_script(new: &Tree, known: &Known, fetched: &Fetched) -> bool {
-    let (Some(before), Some((holder, commit))) = (known.base(), fetched.history()) else {
-        return false;
-    };
-    let is_for_authors = |name: &str| {
-        name == EXPORT || name.starts_with("checker/") || split(name).is_some() && !is_work(name)
-    };
-    let mut changed = before
-        .iter()
-        .filter(|(name, stamp)| new.stamps.get(*name) != Some(*stamp));
-    let is_stub = |folder| new.is_stub(folder) != Some(false);
-    *before == new.stamps
-        || changed.any(|(name, _)| is_for_authors(name))
-            && new.exercises().into_iter().all(is_stub)
-            && last_update(holder, &[commit]).is_none()
 }
