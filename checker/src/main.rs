@@ -5,10 +5,7 @@ mod lints_table;
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use checker::cli::{
-    self, AdoptArgs, ClassCommand, Cli, Command, DiffArgs, ExperimentArgs, FileArgs, Format,
-    MissedArgs, Name, RepositoryArgs, RunArgs, ScenarioArgs, TextArgs, added_flags,
-};
+use checker::cli::{self, ClassCommand, Cli, Command, Format, Name, RunArgs};
 use checker::color::Color;
 use checker::quiz::ask::at_desk;
 use checker::subcommand::{self, Package};
@@ -26,13 +23,19 @@ fn main() -> ExitCode {
     if let Some(exit) = runner::grading::wrap_compiler_if_asked() {
         return exit;
     }
-    let (Cli { color, command }, name) = cli::parse();
+    let (
+        Cli {
+            appearance,
+            command,
+        },
+        name,
+    ) = cli::parse();
     let may_end_an_update = matches!(
         &command,
         Some(Command::Run(args)) if args.all && args.format == Format::Text
     );
     let mut advice = None;
-    let exit = program::run(color, |color| {
+    let exit = program::run(appearance, |color| {
         // `update` must see the files as they were. It then starts the new checker, which gets here.
         if !matches!(command, Some(Command::Update(_))) {
             migrate()?;
@@ -129,60 +132,49 @@ fn carry_out(command: Option<Command>, color: Color) -> Result<Exit> {
                 Format::Text => &mut out(),
                 Format::Json | Format::Junit => &mut io::stdout(),
             };
-            match added_flags::<ScenarioArgs>().scenario {
-                Some(name) => commands::run_scenario(&course()?, &args, &name, color, out),
+            match &args.scenario {
+                Some(name) => commands::run_scenario(&course()?, &args, name, color, out),
                 None => commands::run(&course()?, &args, color, out),
             }
         }
-        Some(Command::Replay(args)) => {
-            commands::replay_or_debug(&course()?, &args, &added_flags(), color, &mut out())
-        }
+        Some(Command::Replay(args)) => commands::replay(&course()?, &args, color, &mut out()),
         Some(Command::Live(args)) => commands::live(&course()?, &args, color),
         Some(Command::List(args)) => commands::list(&course()?, &args, &mut out()),
-        Some(Command::Book(args)) if added_flags::<TextArgs>().text => {
+        Some(Command::Book(args)) if args.text => {
             commands::book_as_text(&course()?, &args, &mut out())
         }
         Some(Command::Book(args)) => commands::book(&course()?, &args, &mut out()),
         Some(Command::Update(args)) => commands::update(&args, color, &mut out()),
-        Some(Command::Quiz(args)) if args.wants_problems(&added_flags())? => {
-            subcommand::exec_practice()
-        }
-        Some(Command::Quiz(args)) if added_flags::<MissedArgs>().missed => {
-            commands::quiz_missed(&course()?, &args, &mut out())
+        Some(Command::Quiz(args)) if args.wants_problems()? => {
+            subcommand::exec(Package::Practice, "quiz")
         }
         Some(Command::Quiz(args)) => commands::quiz(&course()?, &args, &mut out()),
         Some(Command::Hint(args)) => commands::hint(&course()?, &args, &mut out()),
-        Some(Command::Debrief(args)) => match added_flags::<ExperimentArgs>() {
-            wanted if wanted.costs || wanted.what_if => {
-                at_desk(|desk| commands::experiment(&course()?, &args, &wanted, color, desk))
-            }
-            _ => commands::debrief(&course()?, &args, &mut out()),
-        },
-        Some(Command::Solution(args)) if added_flags::<DiffArgs>().diff => {
+        Some(Command::Debrief(args)) if args.costs || args.what_if => {
+            at_desk(|desk| commands::experiment(&course()?, &args, color, desk))
+        }
+        Some(Command::Debrief(args)) => commands::debrief(&course()?, &args, &mut out()),
+        Some(Command::Solution(args)) if args.diff => {
             commands::solution_diff(&course()?, &args, &mut out())
         }
-        Some(Command::Solution(args)) => match added_flags::<AdoptArgs>() {
-            wanted if wanted.adopt.is_some() || wanted.restore.is_some() => {
-                commands::adopt(&course()?, &args, &wanted, &mut out())
-            }
-            _ => commands::solution(&course()?, &args, &mut out()),
-        },
+        Some(Command::Solution(args)) if args.adopt.is_some() || args.restore.is_some() => {
+            commands::adopt(&course()?, &args, &mut out())
+        }
+        Some(Command::Solution(args)) => commands::solution(&course()?, &args, &mut out()),
         Some(Command::Hunt(args)) => at_desk(|desk| commands::hunt(&course()?, &args, desk)),
         Some(Command::Sabotage(args)) => {
             at_desk(|desk| commands::sabotage(&course()?, &args, color, desk))
         }
-        Some(Command::Reset(args)) => match added_flags::<FileArgs>() {
-            wanted if wanted.files.is_empty() => commands::reset(&course()?, &args, &mut out()),
-            wanted => commands::reset_files(&course::find_root()?, &args, &wanted, &mut out()),
-        },
+        Some(Command::Reset(args)) if !args.files.is_empty() => {
+            commands::reset_files(&course::find_root()?, &args, &mut out())
+        }
+        Some(Command::Reset(args)) => commands::reset(&course()?, &args, &mut out()),
         Some(Command::Continue(args)) => commands::continue_exercise(&course()?, &args, &mut out()),
         Some(Command::Completions { shell }) => commands::completions(shell, &mut out()),
         Some(Command::Doctor) => commands::doctor(&mut out()),
         Some(Command::Play(_)) => subcommand::exec(Package::Play, "play"),
         Some(Command::Authoring(command)) => subcommand::exec(Package::Authoring, command.name()),
-        Some(Command::Class(ClassCommand::Submit(_)))
-            if added_flags::<RepositoryArgs>().repository.is_some() =>
-        {
+        Some(Command::Class(ClassCommand::Submit(args))) if args.repository.is_some() => {
             commands::submit_repository(&course()?)
         }
         Some(Command::Class(ClassCommand::Submit(args))) => {

@@ -7,12 +7,16 @@ use std::process::ExitCode;
 use course::error::Result;
 use course::exit::Exit;
 
-use crate::color::{self, Color, When};
+use crate::cli::Appearance;
+use crate::color::{self, Color};
 use crate::terminal::plain;
 
 /// Runs a command, prints its error if it fails, and returns the program's exit code.
-pub fn run(color: When, carry_out: impl FnOnce(Color) -> Result<Exit>) -> ExitCode {
-    let color = color::choose(color);
+pub fn run(appearance: Appearance, carry_out: impl FnOnce(Color) -> Result<Exit>) -> ExitCode {
+    if appearance.plain {
+        plain::turn_on();
+    }
+    let color = color::choose(appearance.color);
     let exit = match carry_out(color) {
         Ok(exit) => exit,
         // The reader of the output has closed the pipe, as in `cargo checker list | head -1`.

@@ -31,15 +31,26 @@ pub enum Package {
     Submit,
     /// For readers who play the network.
     Play,
+    /// For `quiz --practice` and `quiz --export exam`.
+    Practice,
 }
 
 impl Package {
-    /// The name of its package, of its program, and of its folder in `checker`.
-    fn name(self) -> &'static str {
+    /// The name of its folder in `checker`.
+    fn folder(self) -> &'static str {
         match self {
             Package::Authoring => "authoring",
             Package::Class | Package::Submit => "class",
             Package::Play => "play",
+            Package::Practice => "practice",
+        }
+    }
+
+    /// The name of its package and of its program.
+    fn name(self) -> &'static str {
+        match self {
+            Package::Practice => "faultline-practice",
+            _ => self.folder(),
         }
     }
 
@@ -47,8 +58,31 @@ impl Package {
         match self {
             Package::Authoring => "authors",
             Package::Class => "instructors",
-            Package::Submit => "students",
+            Package::Submit | Package::Practice => "students",
             Package::Play => "players",
+        }
+    }
+
+    /// What to say while it is built.
+    fn building(self) -> String {
+        match self {
+            Package::Practice => "Building the problem generator.".to_owned(),
+            _ => format!("Building the commands for {}.", self.audience()),
+        }
+    }
+
+    /// What to say if this course does not have it.
+    fn missing(self, command: &str) -> String {
+        match self {
+            Package::Practice => "\
+                this copy of the course cannot generate problems: `checker/practice` is missing\n\
+                Restore that folder, or run `cargo checker update`."
+                .to_owned(),
+            _ => format!(
+                "`{command}` is for {} and not part of this edition of the course\n\
+                 Run it in the folder that the course was exported from.",
+                self.audience()
+            ),
         }
     }
 }
@@ -59,45 +93,15 @@ impl Package {
 /// If this edition of the course does not include the package, or if it does not build.
 pub fn exec(package: Package, command: &str) -> Result<Exit> {
     let root = course::find_root()?;
-    let name = package.name();
     let is_withheld =
         package == Package::Class && course::read(&root)?.edition == Edition::Students;
-    if is_withheld || !root.join("checker").join(name).is_dir() {
-        return Err(Error::Usage(format!(
-            "`{command}` is for {} and not part of this edition of the course\n\
-             Run it in the folder that the course was exported from.",
-            package.audience()
-        )));
+    if is_withheld || !root.join("checker").join(package.folder()).is_dir() {
+        return Err(Error::Usage(package.missing(command)));
     }
-    let building = format!("Building the commands for {}.", package.audience());
-    build_and_exec(&root, name, &building)
-}
 
-/// Like [`exec`], for `quiz --practice` and `quiz --export exam`. [`Package`] is a released type,
-/// and cannot get a variant for them.
-///
-/// # Errors
-/// If this copy of the course does not include their package, or if it does not build.
-pub fn exec_practice() -> Result<Exit> {
-    let root = course::find_root()?;
-    if !root.join("checker/practice").is_dir() {
-        return Err(Error::Usage(
-            "this copy of the course cannot generate problems: `checker/practice` is missing\n\
-             Restore that folder, or run `cargo checker update`."
-                .to_owned(),
-        ));
-    }
-    build_and_exec(
-        &root,
-        "faultline-practice",
-        "Building the problem generator.",
-    )
-}
-
-/// Builds and runs the program that has the same name as its package.
-fn build_and_exec(root: &Path, name: &str, building: &str) -> Result<Exit> {
+    let name = package.name();
     let arguments = ["build", "--package", name, "--bin", name];
-    let mut output = build(Call::new(root, &arguments), building)?;
+    let mut output = build(Call::new(&root, &arguments), &package.building())?;
     let built = output.packages.remove(name).unwrap_or_default();
     let Some(program) = built.program("bin", name).filter(|_| output.succeeded) else {
         output.packages.insert(name.to_owned(), built);

@@ -15,6 +15,7 @@ use std::process::ExitCode;
 
 use authoring::variants::{self, Program, Variant};
 use authoring::verify::standard::standard_scenarios;
+use checker::cli::Appearance;
 use checker::color::When;
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -44,7 +45,11 @@ struct Table {
 }
 
 fn main() -> ExitCode {
-    checker::program::run(When::Auto, |_| {
+    let appearance = Appearance {
+        color: When::Auto,
+        plain: false,
+    };
+    checker::program::run(appearance, |_| {
         let half = match env::args().nth(1).as_deref() {
             Some("tuning") => 0,
             Some("judging") => 1,

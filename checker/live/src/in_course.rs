@@ -4,7 +4,7 @@ use std::io;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use checker::cli::{self, Cli, Command, DataArgs, LiveArgs};
+use checker::cli::{Cli, Command, LiveArgs};
 use checker::report::story::{Told, told};
 use checker::report::{Detail, Next};
 use checker::watch::terminal::Terminal;
@@ -24,8 +24,11 @@ pub fn main<C: Contract>() -> ExitCode {
     if let Some(code) = run_if_supervised::<C>() {
         return code;
     }
-    let Cli { color, command } = Cli::parse();
-    checker::program::run(color, |_| match command {
+    let Cli {
+        appearance,
+        command,
+    } = Cli::parse();
+    checker::program::run(appearance, |_| match command {
         Some(Command::Live(args)) => supervise::<C>(&args),
         _ => Err(Error::Usage(
             "start this program with `cargo checker live`".to_owned(),
@@ -36,12 +39,11 @@ pub fn main<C: Contract>() -> ExitCode {
 fn supervise<C: Contract>(args: &LiveArgs) -> Result<Exit> {
     let course = &course::read(&course::find_root()?)?;
     let exercise = checker::commands::named(course, &args.exercise)?;
-    let data = cli::added_flags::<DataArgs>().data;
     let job = Job {
         name: &exercise.id,
         root: &course.root,
         port: args.port,
-        data: data.as_deref(),
+        data: args.data.as_deref(),
         interface: &InCourse {
             course,
             exercise,

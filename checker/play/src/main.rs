@@ -8,9 +8,12 @@ use checker::program;
 use clap::Parser;
 
 fn main() -> ExitCode {
-    let Entered { color, command } = Entered::parse();
+    let Entered {
+        appearance,
+        command,
+    } = Entered::parse();
     let PlayCommand::Play(args) = command;
-    program::run(color, |color| {
+    program::run(appearance, |color| {
         let course = course::read(&course::find_root()?)?;
         play::play(&course, &args, color, &mut io::stdout())
     })

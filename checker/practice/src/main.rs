@@ -3,14 +3,20 @@
 
 use std::process::ExitCode;
 
-use checker::cli::{self, Cli, Command, PracticeArgs, added_flags};
+use checker::cli::{self, Cli, Command};
 use checker::program;
 use checker::quiz::ask::at_desk;
 use course::error::Error;
 
 fn main() -> ExitCode {
-    let (Cli { color, command }, _) = cli::parse();
-    program::run(color, |_| {
+    let (
+        Cli {
+            appearance,
+            command,
+        },
+        _,
+    ) = cli::parse();
+    program::run(appearance, |_| {
         let Some(Command::Quiz(args)) = command else {
             return Err(Error::Usage(
                 "this program only generates problems\nRun `cargo checker quiz --practice`."
@@ -18,8 +24,7 @@ fn main() -> ExitCode {
             ));
         };
         let course = course::read(&course::find_root()?)?;
-        let more: PracticeArgs = added_flags();
-        let names = Vec::from_iter(args.chapter.iter().cloned().chain(more.chapters));
+        let names = Vec::from_iter(args.chapter.iter().chain(&args.chapters).cloned());
 
         at_desk(|desk| match args.export.as_slice() {
             [_, file] => faultline_practice::exam(&course, &names, args.seed, file, desk),

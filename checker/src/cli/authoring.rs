@@ -4,13 +4,10 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
 
-use super::added::{self, ProjectArgs, SelectionArgs};
-
 /// Commands for authors. They need the solutions.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum AuthoringCommand {
     /// For authors: create a complete example exercise to replace piece by piece
-    #[command(args = added::flags::<ProjectArgs>())]
     New(NewArgs),
     /// For authors: rename an exercise or a chapter everywhere, or move an exercise
     Rename(RenameArgs),
@@ -29,7 +26,6 @@ pub enum AuthoringCommand {
     /// For authors: generate the schemas that let editors complete manifest keys
     Schema(SchemaArgs),
     /// For authors: export the course without solutions, for students
-    #[command(args = added::flags::<SelectionArgs>())]
     Export(ExportArgs),
     /// For authors: check that exercises are sound
     Verify(VerifyArgs),
@@ -67,6 +63,9 @@ pub struct NewArgs {
     /// The title of the chapter, if the chapter is new too
     #[arg(long, value_name = "TITLE")]
     pub new_chapter: Option<String>,
+    /// Add the next milestone to this project; the new exercise's own id starts a project
+    #[arg(long, value_name = "FIRST_MILESTONE")]
+    pub project: Option<String>,
 }
 
 /// The kinds of exercise that `new` can create.
@@ -213,6 +212,15 @@ pub struct ExportArgs {
     /// Show the code of this exercise in the ones that continue it; can be repeated
     #[arg(long, value_name = "EXERCISE")]
     pub reveal: Vec<String>,
+    /// Export the whole course, even if a selection is remembered
+    #[arg(long, conflicts_with_all = ["through", "chapter", "exercise"])]
+    pub all: bool,
+    /// Leave out the folds with a design's messages, state and invariants; with --remember, in all later exports
+    #[arg(long)]
+    pub omit_design_folds: bool,
+    /// Store this selection in `export.toml`, for later exports that select nothing
+    #[arg(long)]
+    pub remember: bool,
 }
 
 /// `verify`.

@@ -14,4 +14,7 @@ pub struct BookArgs {
     /// Print the address without opening a browser
     #[arg(long)]
     pub no_open: bool,
+    /// Print the page as text, without its spoilers; this needs no mdBook
+    #[arg(long, conflicts_with_all = ["port", "no_open"])]
+    pub text: bool,
 }

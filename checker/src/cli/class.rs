@@ -10,17 +10,14 @@ use clap::builder::{EnumValueParser, PossibleValue, TypedValueParser};
 use clap::error::{ContextKind, ContextValue};
 use clap::{Arg, Args, Subcommand, ValueEnum};
 
-use super::added::{self, AssessmentArgs, RepositoryArgs};
 use super::{Level, RosterArgs};
 
 /// Commands for a class.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum ClassCommand {
     /// For instructors: grade a class in isolation, with hidden seeds
-    #[command(args = added::flags::<AssessmentArgs>())]
     Grade(Box<GradeArgs>),
     /// Pack your work into one file to hand in, and check it against the submission rules
-    #[command(args = added::flags::<RepositoryArgs>())]
     Submit(SubmitArgs),
 }
 
@@ -43,6 +40,9 @@ pub struct SubmitArgs {
     /// The file to write
     #[arg(long, value_name = "FILE", default_value = "submission.zip")]
     pub out: PathBuf,
+    /// Write your project to this new folder instead, as a standalone repository with its test results; covers the milestones up to the named one, or the last that you passed
+    #[arg(long, value_name = "FOLDER", conflicts_with = "out")]
+    pub repository: Option<PathBuf>,
 }
 
 /// `grade`.
@@ -100,6 +100,12 @@ pub struct GradeArgs {
     /// The platform's gradebook
     #[command(flatten)]
     pub roster: RosterArgs,
+    /// Also write three questions for each student about runs of their own code, and a separate key
+    #[arg(long, conflicts_with = "dry_run")]
+    pub interviews: bool,
+    /// Award at most this share of the points to code that breaks a safety promise; kept for these exercises [default: as before, at first 100]
+    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(..=100))]
+    pub safety_cap: Option<u8>,
     /// The command to run
     #[command(subcommand)]
     pub command: Option<GradeCommand>,

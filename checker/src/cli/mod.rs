@@ -1,10 +1,8 @@
 //! The command line. The doc comments of these types are the text of `--help`.
 
-mod added;
 mod authoring;
 mod book;
 mod class;
-mod flags;
 mod help;
 mod level;
 mod name;
@@ -18,11 +16,6 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
 
-pub use added::{
-    AdoptArgs, AssessmentArgs, DataArgs, DebugArgs, DebuggerName, DiffArgs, ExperimentArgs,
-    FileArgs, MissedArgs, PracticeArgs, ProjectArgs, RepositoryArgs, ScenarioArgs, SelectionArgs,
-    TextArgs,
-};
 pub use authoring::{
     AuthoringCommand, ExportArgs, NewArgs, NewKind, RecordArgs, RemoveArgs, RenameArgs, SchemaArgs,
     StubArgs, VerifyArgs, VerifyPart, WrongAddArgs, WrongCommand, WrongEditArgs, WrongRecordArgs,
@@ -33,7 +26,6 @@ pub use class::{
     AuditArgs, ClassCommand, Count, DecideArgs, GradeArgs, GradeCommand, MergeArgs, Shard,
     SubmitArgs,
 };
-pub use flags::added_flags;
 pub use level::Level;
 pub use name::{Name, parse};
 pub use play::{PlayArgs, PlayCommand};
@@ -42,7 +34,6 @@ pub use roster::RosterArgs;
 pub use update::UpdateArgs;
 
 use crate::color::When;
-use crate::terminal::plain;
 
 /// Learn distributed systems by breaking them
 ///
@@ -50,11 +41,11 @@ use crate::terminal::plain;
 /// name an exercise or a chapter, switches to it first.
 #[derive(Clone, Debug, PartialEq, Eq, Parser)]
 #[command(name = "checker", bin_name = "cargo checker", version, after_help = EXIT_CODES, max_term_width = 80)]
-#[command(override_usage = USAGE, arg = plain::flag())]
+#[command(override_usage = USAGE)]
 pub struct Cli {
-    /// When to use color
-    #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]
-    pub color: When,
+    /// How to print
+    #[command(flatten)]
+    pub appearance: Appearance,
 
     /// The command to run
     #[command(subcommand)]
@@ -64,56 +55,59 @@ pub struct Cli {
 /// The command line of a program that [`crate::subcommand`] starts. This program has already parsed it and passes it on
 /// unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, Parser)]
-#[command(name = "checker", bin_name = "cargo checker", arg = plain::flag())]
+#[command(name = "checker", bin_name = "cargo checker")]
 pub struct Entered<C: Subcommand> {
-    /// When to use color
-    #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]
-    pub color: When,
+    /// How to print
+    #[command(flatten)]
+    pub appearance: Appearance,
 
     /// The command to run
     #[command(subcommand)]
     pub command: C,
 }
 
+/// The flags that every command has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Args)]
+pub struct Appearance {
+    /// When to use color
+    #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]
+    pub color: When,
+    /// Print plain ASCII line by line, for example for a screen reader
+    #[arg(long, global = true)]
+    pub plain: bool,
+}
+
 /// The commands.
 #[derive(Clone, Debug, PartialEq, Eq, Subcommand)]
 pub enum Command {
     /// Grade an exercise once
-    #[command(args = added::flags::<ScenarioArgs>())]
     Run(RunArgs),
     /// List the exercises with their points and your progress
     List(ListArgs),
     /// Open the book in a browser, at the page of an exercise
-    #[command(args = added::flags::<TextArgs>())]
     Book(BookArgs),
     /// Show the next hint for an exercise
     Hint(HintArgs),
     /// Show the debrief of an exercise you have passed
-    #[command(args = added::flags::<ExperimentArgs>())]
     Debrief(DebriefArgs),
     /// Show the annotated solution to an exercise you have passed
-    #[command(args = added::flags::<DiffArgs>(), args = added::flags::<AdoptArgs>())]
     Solution(SolutionArgs),
     /// After a pass: read the story of a failure, and name its bug
     Hunt(HuntArgs),
     /// After a pass: break a copy of your code, and predict what fails
     Sabotage(SabotageArgs),
     /// Restore an exercise to its original state and back up your code
-    #[command(args = added::flags::<FileArgs>())]
     Reset(ResetArgs),
     /// Start an exercise with your own code from an earlier one
     Continue(ContinueArgs),
     /// Run a scenario again and show the story of its failure
-    #[command(args = added::flags::<DebugArgs>())]
     Replay(ReplayArgs),
     /// The page on which the reader is the network
     #[command(flatten)]
     Play(PlayCommand),
     /// Run your nodes as processes, with real sockets and disks
-    #[command(args = added::flags::<DataArgs>())]
     Live(LiveArgs),
     /// Answer questions about the ideas in each chapter
-    #[command(args = added::flags::<MissedArgs>(), args = added::flags::<PracticeArgs>())]
     Quiz(QuizArgs),
     /// Update the course, and keep your work
     Update(UpdateArgs),
@@ -158,6 +152,12 @@ pub struct DebriefArgs {
     /// The exercise's id, or any unique prefix of it [default: the current exercise]
     #[arg(value_name = "EXERCISE")]
     pub exercise: Option<String>,
+    /// Compare the messages, syncs and latency of your design with those of others
+    #[arg(long)]
+    pub costs: bool,
+    /// Break an assumption of the contract, and see whether your design fails
+    #[arg(long, conflicts_with = "costs")]
+    pub what_if: bool,
 }
 
 /// `run`.
@@ -181,6 +181,9 @@ pub struct RunArgs {
     /// After a pass, keep searching with fresh seeds until something fails; does not affect your points [default: until Ctrl-C]
     #[arg(long, value_name = "SECONDS", require_equals = true, conflicts_with_all = ["format", "seeds"], value_parser = clap::value_parser!(u64).range(1..))]
     pub deep: Option<Option<u64>>,
+    /// Run only this scenario or test of your own: its name, or any unique prefix of it; does not affect your points
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["all", "deep"])]
+    pub scenario: Option<String>,
 }
 
 /// How `run` prints its result.
@@ -196,7 +199,7 @@ pub enum Format {
 }
 
 /// `solution`.
-#[derive(Clone, Debug, PartialEq, Eq, Args)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Args)]
 pub struct SolutionArgs {
     /// The exercise's id, or any unique prefix of it [default: the current exercise]
     #[arg(value_name = "EXERCISE")]
@@ -204,6 +207,28 @@ pub struct SolutionArgs {
     /// Show the solution even if you have not passed the exercise
     #[arg(long)]
     pub reveal: bool,
+    /// In a project: back up your program, and replace it with this design for the milestone [default: list the designs]
+    #[arg(
+        long,
+        value_name = "DESIGN",
+        group = "replacement",
+        conflicts_with = "diff"
+    )]
+    pub adopt: Option<Option<String>>,
+    /// Show only how the solution differs from your code
+    #[arg(long)]
+    pub diff: bool,
+    /// In a project: back up your program, and replace it with this backup [default: list the backups]
+    #[arg(
+        long,
+        value_name = "BACKUP",
+        group = "replacement",
+        conflicts_with = "diff"
+    )]
+    pub restore: Option<Option<String>>,
+    /// Do not ask for confirmation
+    #[arg(long, short, requires = "replacement")]
+    pub yes: bool,
 }
 
 /// `hunt`.
@@ -228,6 +253,9 @@ pub struct ResetArgs {
     /// The exercise's id, or any unique prefix of it [default: the current exercise]
     #[arg(value_name = "EXERCISE", conflicts_with = "all")]
     pub exercise: Option<String>,
+    /// Restore only these files that came with the exercise, such as `src/api.rs`, and leave your code alone
+    #[arg(value_name = "FILE")]
+    pub files: Vec<String>,
     /// Reset every exercise
     #[arg(long)]
     pub all: bool,
@@ -251,8 +279,8 @@ pub struct ContinueArgs {
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 pub struct ReplayArgs {
     /// The exercise's id, or any unique prefix of it [default: the current exercise]
-    #[arg(value_name = "EXERCISE", default_value = "", hide_default_value = true)]
-    pub exercise: String,
+    #[arg(value_name = "EXERCISE")]
+    pub exercise: Option<String>,
     /// The scenario's name, or any unique prefix of it [default: the scenarios that failed]
     #[arg(long, value_name = "NAME")]
     pub scenario: Option<String>,
@@ -268,6 +296,29 @@ pub struct ReplayArgs {
     /// Show every callback of the run, not only those that matter most
     #[arg(long)]
     pub all: bool,
+    /// Start gdb or lldb, stopped at a row of the story
+    #[arg(
+        long,
+        value_enum,
+        value_name = "DEBUGGER",
+        require_equals = true,
+        conflicts_with = "open"
+    )]
+    pub debug: Option<Option<DebuggerName>>,
+    /// Stop at this row, instead of listing the rows and asking
+    #[arg(long, value_name = "N", requires = "debug")]
+    pub row: Option<usize>,
+}
+
+/// Which debugger to start.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum DebuggerName {
+    /// The first choice on Linux
+    Gdb,
+    /// The first choice elsewhere
+    Lldb,
+    /// Only write the scripts, for an editor's debugger
+    Editor,
 }
 
 /// `live`.
@@ -288,6 +339,9 @@ pub struct LiveArgs {
     /// Run this file instead of the exercise's `src/lib.rs`
     #[arg(long, value_name = "FILE")]
     pub code: Option<PathBuf>,
+    /// Keep the data in this folder [default: every run starts empty]
+    #[arg(long, value_name = "FOLDER", conflicts_with_all = ["storm", "replay"])]
+    pub data: Option<PathBuf>,
 }
 
 const USAGE: &str = "\

@@ -3,14 +3,15 @@
 use clap::Args;
 use course::error::{Error, Result};
 
-use super::added::PracticeArgs;
-
 /// `quiz`.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 pub struct QuizArgs {
     /// The chapter's id or any unique prefix of it, its number, or words of its title [default: your current chapter, or on a route your latest step; every chapter in a pipe, and with --review, --again, --export and --lint]
-    #[arg(value_name = "CHAPTER", index = 1)]
+    #[arg(value_name = "CHAPTER")]
     pub chapter: Option<String>,
+    /// With --practice or --export exam: more chapters, or kinds of problems such as `paxos`, which can also come first; each mention of a kind adds a problem
+    #[arg(value_name = "MORE")]
+    pub chapters: Vec<String>,
     /// Ask the new and due questions of every chapter, even those that your route leaves out
     #[arg(long, conflicts_with_all = ["chapter", "export", "lint"])]
     pub all: bool,
@@ -29,6 +30,12 @@ pub struct QuizArgs {
     /// For authors: ask no questions, but report every problem in the quiz files, and what blind guessing scores
     #[arg(long, conflicts_with_all = ["review", "again", "seed", "export"])]
     pub lint: bool,
+    /// Ask only the questions that you got wrong last time
+    #[arg(long, conflicts_with_all = ["review", "again", "export", "lint"])]
+    pub missed: bool,
+    /// Solve generated problems, with new values every time and a worked answer for each
+    #[arg(long, conflicts_with_all = ["review", "again", "missed", "export", "lint"])]
+    pub practice: bool,
 }
 
 impl QuizArgs {
@@ -37,15 +44,15 @@ impl QuizArgs {
     /// # Errors
     /// If it has arguments that only generated problems take. Clap cannot check this, because it
     /// depends on the format.
-    pub fn wants_problems(&self, more: &PracticeArgs) -> Result<bool> {
+    pub fn wants_problems(&self) -> Result<bool> {
         let format = self.export.first().map(String::as_str);
-        if more.practice || format == Some("exam") {
+        if self.practice || format == Some("exam") {
             return Ok(true);
         }
 
         let mistake = if format == Some("anki") && self.seed.is_some() {
             "flashcards have no seed\nLeave out `--seed`."
-        } else if !more.chapters.is_empty() && matches!(format, None | Some("anki")) {
+        } else if !self.chapters.is_empty() && matches!(format, None | Some("anki")) {
             "only `--practice` and `--export exam` take several chapters or kinds\n\
              Name one chapter. If its title has several words, put it in quotes."
         } else {

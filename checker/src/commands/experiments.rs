@@ -3,7 +3,7 @@
 use colored::Colorize;
 
 use super::passed;
-use crate::cli::{DebriefArgs, ExperimentArgs};
+use crate::cli::DebriefArgs;
 use crate::color::Color;
 use crate::progress::Standing;
 use crate::quiz::ask::{Desk, Reader};
@@ -29,11 +29,10 @@ const PIPED_ROWS: usize = 40;
 pub fn experiment(
     course: &Course,
     args: &DebriefArgs,
-    wanted: &ExperimentArgs,
     color: Color,
     desk: &mut Desk,
 ) -> Result<Exit> {
-    let flag = if wanted.costs {
+    let flag = if args.costs {
         "`--costs`"
     } else {
         "`--what-if`"
@@ -41,7 +40,7 @@ pub fn experiment(
     let (exercise, record) = passed(course, args.exercise.as_deref(), flag)?;
     let experiments = read_experiments(exercise);
     let is_offered = |it: &Experiments| {
-        if wanted.costs {
+        if args.costs {
             it.costs.is_some()
         } else {
             !it.what_ifs.is_empty()
@@ -86,7 +85,7 @@ pub fn experiment(
         desk,
     };
     let exit = match &experiments.costs {
-        Some(costs) if wanted.costs => session.costs(costs)?,
+        Some(costs) if args.costs => session.costs(costs)?,
         _ => session.what_ifs(&experiments.what_ifs)?,
     };
     // Any target is easy to meet with code that breaks the contract.

@@ -34,18 +34,6 @@ use story::text::{count, wrap};
 /// # Errors
 /// If the chapter or the quiz does not exist, if the quiz is malformed, or if progress cannot be read or written.
 pub fn quiz(course: &Course, args: &QuizArgs, out: &mut dyn Write) -> Result<Exit> {
-    start(course, args, false, out)
-}
-
-/// Asks the questions whose last answer was wrong.
-///
-/// # Errors
-/// Like [`quiz`].
-pub fn quiz_missed(course: &Course, args: &QuizArgs, out: &mut dyn Write) -> Result<Exit> {
-    start(course, args, true, out)
-}
-
-fn start(course: &Course, args: &QuizArgs, only_missed: bool, out: &mut dyn Write) -> Result<Exit> {
     let mut loaded = load(course);
     let chapter = match &args.chapter {
         Some(name) => Some(select_chapter(course, name)?),
@@ -76,7 +64,7 @@ fn start(course: &Course, args: &QuizArgs, only_missed: bool, out: &mut dyn Writ
     if let [format, file] = args.export.as_slice() {
         return export(&loaded, format, file, out);
     }
-    sit(course, &loaded, args, only_missed, out)
+    sit(course, &loaded, args, out)
 }
 
 /// The name may be that of a kind of generated problem, which only another program knows.
@@ -150,16 +138,10 @@ fn export(loaded: &Loaded, format: &str, to: &str, out: &mut dyn Write) -> Resul
     Ok(Exit::AllPassed)
 }
 
-fn sit(
-    course: &Course,
-    loaded: &Loaded,
-    args: &QuizArgs,
-    only_missed: bool,
-    out: &mut dyn Write,
-) -> Result<Exit> {
+fn sit(course: &Course, loaded: &Loaded, args: &QuizArgs, out: &mut dyn Write) -> Result<Exit> {
     let today = Day::today()?;
     let progress = progress::read(&course.root)?;
-    let wanted = match (args.review, args.again || only_missed) {
+    let wanted = match (args.review, args.again || args.missed) {
         (true, _) => Wanted::Due,
         (false, true) => Wanted::All,
         (false, false) => Wanted::Open,
@@ -206,7 +188,7 @@ fn sit(
     if reader == Reader::Person && wanted != Wanted::Due {
         sort_by_lesson(&mut questions, &lessons);
     }
-    if only_missed {
+    if args.missed {
         let progress = progress::read(&course.root)?;
         questions.retain(|it| results::was_right(it.question, &progress) == Some(false));
         if questions.is_empty() {

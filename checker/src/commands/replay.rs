@@ -9,7 +9,7 @@ use formats::trace::Trace;
 use tempfile::TempDir;
 
 use super::{chosen, named, warn};
-use crate::cli::{DebugArgs, ReplayArgs};
+use crate::cli::ReplayArgs;
 use crate::color::Color;
 use crate::opener::picture;
 use crate::report::{self, Bar, CompilerWarnings, Detail, Next, Report};
@@ -30,6 +30,7 @@ use story::picture::About;
 /// Runs one scenario and shows the story of its failure. It runs with the given seed or with a saved plan; if the
 /// scenario has never failed, it runs as with `run`. Without the name of a scenario, runs every saved plan and shows the
 /// failure that `run` would show, followed by the names of the others.
+/// With `--debug`, starts a debugger instead of showing the story.
 ///
 /// # Errors
 /// If the exercise, scenario or plan does not exist, if the plan is malformed, or if the course does not build.
@@ -39,30 +40,16 @@ pub fn replay(
     color: Color,
     out: &mut dyn Write,
 ) -> Result<Exit> {
-    replay_or_debug(course, args, &DebugArgs::default(), color, out)
-}
-
-/// Like [`replay`], but with `--debug`, starts a debugger instead of showing the story.
-///
-/// # Errors
-/// Like [`replay`], and if there is no such row or debugger.
-pub fn replay_or_debug(
-    course: &Course,
-    args: &ReplayArgs,
-    debugging: &DebugArgs,
-    color: Color,
-    out: &mut dyn Write,
-) -> Result<Exit> {
-    let exercise = match &*args.exercise {
-        "" => chosen(course, None, &progress::read(&course.root)?)?,
-        name => named(course, name)?,
+    let exercise = match &args.exercise {
+        Some(name) => named(course, name)?,
+        None => chosen(course, None, &progress::read(&course.root)?)?,
     };
     let ungraded = with_what_if(exercise, args);
     let own_test = match ungraded {
         Some(_) => None,
         None => own_test(course, exercise, args)?,
     };
-    if (ungraded.is_some() || own_test.is_some()) && debugging.debug.is_some() {
+    if (ungraded.is_some() || own_test.is_some()) && args.debug.is_some() {
         return Err(Error::Usage(NO_DEBUGGER.to_owned()));
     }
     let with_own_test = own_test.as_ref().map(|test| test.exercise(exercise));
@@ -173,7 +160,7 @@ pub fn replay_or_debug(
             .or(results.first()),
         Graded::DoesNotCompile(_) => None,
     };
-    if let Some(result) = shown.filter(|_| debugging.debug.is_some()) {
+    if let Some(result) = shown.filter(|_| args.debug.is_some()) {
         let plan = runs
             .into_iter()
             .find(|(it, _)| it.test == result.test)
@@ -186,7 +173,7 @@ pub fn replay_or_debug(
             args,
             analysis: &analysis,
         };
-        return debug::start(&replay, debugging, out);
+        return debug::start(&replay, out);
     }
     let report = Report::new(course, exercise, &graded, Next::Done);
     let detail = if args.all {

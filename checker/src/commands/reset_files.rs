@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 use super::reset::confirmed_with;
-use crate::cli::{FileArgs, ResetArgs};
+use crate::cli::ResetArgs;
 use crate::stub::{WRITABLE, back_up};
 use crate::submission::own_files::{self, MAIN};
 use course::error::{Error, Result};
@@ -19,18 +19,13 @@ use runner::supplied::{ChangedFile, Originals, exercise_folders};
 /// # Errors
 /// If the original of a file is unknown; if stdin is not a terminal and `--yes` was not given; or if
 /// a file cannot be read or written.
-pub fn reset_files(
-    root: &Path,
-    args: &ResetArgs,
-    wanted: &FileArgs,
-    out: &mut dyn Write,
-) -> Result<Exit> {
+pub fn reset_files(root: &Path, args: &ResetArgs, out: &mut dyn Write) -> Result<Exit> {
     let folders = folders_of(root, args.exercise.as_deref().unwrap_or_default())?;
     let originals = Originals::of(root);
 
     // Find all originals before writing the first, so that a wrong name changes nothing.
     let mut changes = Vec::new();
-    for path in &wanted.files {
+    for path in &args.files {
         let (originals, name) = supplied(originals.as_ref(), &folders, path)?;
         match originals.changed(&name) {
             Some(file) => changes.push((file.restored().ok_or_else(|| no_original(&name))?, file)),

@@ -18,7 +18,7 @@ use runner::grading::{self, Build, ScenarioResult, cancellable};
 use runner::processes::{block_on, failed};
 use runner::scratch::write_if_changed;
 
-use crate::cli::{DebugArgs, DebuggerName, ReplayArgs};
+use crate::cli::{DebuggerName, ReplayArgs};
 use crate::report::Bar;
 use crate::subcommand::replace_process;
 use script::Script;
@@ -35,18 +35,18 @@ pub struct Replay<'a> {
 }
 
 /// Builds the exercise with symbols, and replaces this process with the debugger. For an editor, only writes the scripts.
-pub fn start(replay: &Replay<'_>, args: &DebugArgs, out: &mut dyn Write) -> Result<Exit> {
+pub fn start(replay: &Replay<'_>, out: &mut dyn Write) -> Result<Exit> {
     let Replay {
         course,
         exercise,
         result,
         ..
     } = *replay;
-    let debugger = match args.debug.flatten() {
+    let debugger = match replay.args.debug.flatten() {
         Some(DebuggerName::Editor) => None,
         wanted => Some(find(wanted)?),
     };
-    let Some(stop) = rows::choose(replay, args.row, out)? else {
+    let Some(stop) = rows::choose(replay, replay.args.row, out)? else {
         return Ok(Exit::NoVerdict);
     };
     let plan = match grading::story(&result.outcome).filter(|_| exercise.kind.is_replayed()) {

@@ -3,30 +3,26 @@
 use std::env;
 use std::io::{self, IsTerminal, Write};
 use std::sync::LazyLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use clap::{Arg, ArgAction};
+/// Whether the command line has `--plain`.
+static IS_REQUESTED: AtomicBool = AtomicBool::new(false);
 
-/// The flag. It is not a field of `Cli`, which is a released type.
-pub fn flag() -> Arg {
-    let help = "Print plain ASCII line by line, for example for a screen reader";
-    Arg::new("plain")
-        .long("plain")
-        .global(true)
-        .action(ArgAction::SetTrue)
-        .help(help)
+/// Turns plain mode on, whatever the environment says.
+pub fn turn_on() {
+    IS_REQUESTED.store(true, Ordering::Relaxed);
 }
 
 /// Whether plain mode is on. It turns itself on only for a terminal, so that a script gets the same text in every locale.
 pub fn is_on() -> bool {
-    static IS_ON: LazyLock<bool> = LazyLock::new(|| {
+    static IS_IMPLIED: LazyLock<bool> = LazyLock::new(|| {
         let variable = |name: &str| env::var(name).ok().filter(|value| !value.is_empty());
-        env::args_os().any(|word| word == "--plain")
-            || match variable("FAULTLINE_PLAIN") {
-                Some(value) => value != "0",
-                None => io::stdout().is_terminal() && is_needed(variable),
-            }
+        match variable("FAULTLINE_PLAIN") {
+            Some(value) => value != "0",
+            None => io::stdout().is_terminal() && is_needed(variable),
+        }
     });
-    *IS_ON
+    IS_REQUESTED.load(Ordering::Relaxed) || *IS_IMPLIED
 }
 
 /// Containers and Windows often set no locale, although their terminals have UTF-8.

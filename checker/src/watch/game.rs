@@ -3,7 +3,7 @@
 use std::env;
 use std::process::Command;
 
-use crate::cli::{DebriefArgs, ExperimentArgs, HuntArgs, SabotageArgs};
+use crate::cli::{DebriefArgs, HuntArgs, SabotageArgs};
 use crate::color::Color;
 use crate::commands;
 use crate::quiz::ask::at_desk;
@@ -17,7 +17,8 @@ use runner::processes::{block_on, failed};
 pub enum Game {
     Hunt,
     Sabotage,
-    Experiment(ExperimentArgs),
+    Costs,
+    WhatIf,
     /// `replay --debug`, with these options.
     Debugger(Vec<String>),
     /// `play`, from this time in the last failure of a scenario.
@@ -61,8 +62,13 @@ impl Game {
                         failed => failed,
                     }
                 }
-                Game::Experiment(wanted) => {
-                    commands::experiment(course, &DebriefArgs { exercise }, &wanted, color, desk)
+                Game::Costs | Game::WhatIf => {
+                    let args = DebriefArgs {
+                        exercise,
+                        costs: self == Game::Costs,
+                        what_if: self == Game::WhatIf,
+                    };
+                    commands::experiment(course, &args, color, desk)
                 }
                 Game::Hunt => commands::hunt(course, &HuntArgs { exercise }, desk),
                 Game::Sabotage => {

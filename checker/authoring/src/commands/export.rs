@@ -6,21 +6,13 @@ use std::path::Path;
 use crate::export::{self, Files, Report, Selection, Withheld};
 use crate::scaffold::placeholders;
 use crate::verify::check::warn;
-use checker::cli::{ExportArgs, SelectionArgs};
+use checker::cli::ExportArgs;
 use checker::rename::SELECTION_FILE;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use story::text::count;
-
-/// Writes the students' edition of the course into a folder.
-///
-/// # Errors
-/// If a file of the course cannot be read, or if the folder cannot be used for an export.
-pub fn export(course: &Course, args: &ExportArgs, out: &mut dyn Write) -> Result<Exit> {
-    export_with(course, args, &SelectionArgs::default(), out)
-}
 
 /// Where the selection of an export comes from.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -34,12 +26,14 @@ enum Source {
 }
 
 /// The arguments, with the remembered selection if they make none.
-fn completed(course: &Course, args: &ExportArgs, all: bool) -> Result<(ExportArgs, Source)> {
+fn completed(course: &Course, args: &ExportArgs) -> Result<(ExportArgs, Source)> {
     let mut args = args.clone();
     if args.through.is_some() || !args.chapter.is_empty() || !args.exercise.is_empty() {
         return Ok((args, Source::Options));
     }
-    if !all && let Some(selection) = Selection::read(course)? {
+    if !args.all
+        && let Some(selection) = Selection::read(course)?
+    {
         args.exercise = selection.exercises;
         args.chapter = selection.chapters;
         args.reveal.extend(selection.reveal);
@@ -48,17 +42,12 @@ fn completed(course: &Course, args: &ExportArgs, all: bool) -> Result<(ExportArg
     Ok((args, Source::WholeCourse))
 }
 
-/// Like [`export()`], and remembers the selection or ignores the remembered one.
+/// Writes the students' edition of the course into a folder.
 ///
 /// # Errors
-/// As for [`export()`]; all problems of `export.toml`.
-pub fn export_with(
-    course: &Course,
-    args: &ExportArgs,
-    options: &SelectionArgs,
-    out: &mut dyn Write,
-) -> Result<Exit> {
-    let (args, source) = completed(course, args, options.all)?;
+/// If a file of the course cannot be read, or if the folder cannot be used for an export.
+pub fn export(course: &Course, args: &ExportArgs, out: &mut dyn Write) -> Result<Exit> {
+    let (args, source) = completed(course, args)?;
     let revealed = args.reveal.iter().map(|name| {
         let exercise = course::select(course, name)?;
         if read_milestone(exercise).is_some() {
@@ -85,13 +74,13 @@ pub fn export_with(
     let through = args.through.as_deref();
     let withheld = Withheld::all_but(course, through, &args.chapter, &args.exercise)?;
     let mut edition = export::edition(course, &withheld, &revealed)?;
-    let omits_folds = options.omit_design_folds || Selection::omits_design_folds(course);
+    let omits_folds = args.omit_design_folds || Selection::omits_design_folds(course);
     let omitted_folds = omits_folds.then(|| export::omit_design_folds(&mut edition.files));
     let (files, report) = (&edition.files, Report::of(course, &withheld, &edition));
-    let is_unselected = source == Source::WholeCourse && !options.all;
+    let is_unselected = source == Source::WholeCourse && !args.all;
     let widened = widened(course, &args.students).filter(|_| is_unselected);
     let changed = export::put(&course.root, &args.students, files)?;
-    if options.remember {
+    if args.remember {
         Selection::of(course, &withheld, &revealed).write(course, omits_folds)?;
     }
 
@@ -110,11 +99,11 @@ pub fn export_with(
     let mut files = count(files.len() as u64, "file");
     if let Some(folds) = omitted_folds {
         files += &format!(", without {}", count(folds as u64, "design fold"));
-        if !options.omit_design_folds {
+        if !args.omit_design_folds {
             files += &format!(" (see {SELECTION_FILE})");
         }
     }
-    let selection = match (options.remember, source) {
+    let selection = match (args.remember, source) {
         (true, _) => {
             format!("\n           The selection is stored in {SELECTION_FILE}. Commit that file.")
         }

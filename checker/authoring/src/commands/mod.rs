@@ -12,8 +12,8 @@ mod wrong;
 use course::error::Result;
 use course::model::{Course, Exercise};
 
-pub use export::{export, export_with};
-pub use new::{new, new_with};
+pub use export::export;
+pub use new::new;
 pub use record::record;
 pub use rename::{remove, rename};
 pub use schema::schema;

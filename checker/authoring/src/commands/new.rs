@@ -3,7 +3,7 @@
 use std::io::Write;
 
 use crate::scaffold::{Kind, Wanted, scaffold};
-use checker::cli::{NewArgs, NewKind, ProjectArgs};
+use checker::cli::{NewArgs, NewKind};
 use checker::rename::SELECTION_FILE;
 use course::error::Result;
 use course::exit::Exit;
@@ -12,24 +12,12 @@ use course::model::Course;
 /// Writes a new exercise and says what to do next.
 ///
 /// # Errors
-/// If the name is taken or invalid, or a file cannot be written.
+/// If the name is taken or invalid, the exercise cannot be the next milestone of its project, or a
+/// file cannot be written.
 pub fn new(course: &Course, args: &NewArgs, out: &mut dyn Write) -> Result<Exit> {
-    new_with(course, args, &ProjectArgs::default(), out)
-}
-
-/// Like [`new()`], and can make the exercise a milestone.
-///
-/// # Errors
-/// As for [`new()`]; if the exercise cannot be the next milestone of that project.
-pub fn new_with(
-    course: &Course,
-    args: &NewArgs,
-    options: &ProjectArgs,
-    out: &mut dyn Write,
-) -> Result<Exit> {
     let written = scaffold(
         course,
-        options.project.as_deref(),
+        args.project.as_deref(),
         &Wanted {
             name: args.name.clone(),
             kind: match args.kind {
@@ -52,7 +40,7 @@ pub fn new_with(
         _ => "with `// BEGIN SOLUTION task` where learners write code",
     };
     let next = NEXT.replace("{solution}", solution);
-    let next = match &options.project {
+    let next = match &args.project {
         None => next,
         Some(project) if *project == written.id => format!("{next}\n\n{FIRST_MILESTONE}"),
         Some(_) => LATER_MILESTONE.to_owned(),

@@ -15,6 +15,6 @@ mod term;
 mod unmatched;
 
 pub use confined::{confined, probe};
-pub use grade::{grade, grade_with};
+pub use grade::grade;
 pub use repository::repository;
 pub use submit::submit;

@@ -5,7 +5,7 @@ use std::os::unix::fs::symlink;
 use std::process::Command;
 use std::{fs, io};
 
-use checker::cli::{AdoptArgs, SolutionArgs};
+use checker::cli::SolutionArgs;
 use course::model::Course;
 use tempfile::TempDir;
 
@@ -44,11 +44,11 @@ fn export(course: &Course, milestone: &str, design: &str) -> Files {
     let args = SolutionArgs {
         exercise: Some(milestone.to_owned()),
         reveal: true,
+        adopt: Some(Some(design.to_owned())),
+        yes: true,
+        ..SolutionArgs::default()
     };
-    let mut wanted = AdoptArgs::default();
-    wanted.adopt = Some(Some(design.to_owned()));
-    wanted.yes = true;
-    checker::commands::adopt(course, &args, &wanted, &mut io::sink()).unwrap();
+    checker::commands::adopt(course, &args, &mut io::sink()).unwrap();
 
     let project = Project::through(course, course::select(course, milestone).unwrap());
     let mut files = gather(&project).unwrap();

@@ -14,7 +14,7 @@ use walkdir::WalkDir;
 
 use super::design::Design;
 use super::require_solutions;
-use crate::cli::{AdoptArgs, SolutionArgs};
+use crate::cli::SolutionArgs;
 use crate::commands::chosen;
 use crate::commands::reset::confirmed;
 use crate::origin::Origin;
@@ -29,12 +29,7 @@ use crate::submission::own_files::{self, MAIN};
 ///
 /// # Errors
 /// If the exercise is not a milestone, the design or backup is not available, or a file cannot be read or written.
-pub fn adopt(
-    course: &Course,
-    args: &SolutionArgs,
-    wanted: &AdoptArgs,
-    out: &mut dyn Write,
-) -> Result<Exit> {
+pub fn adopt(course: &Course, args: &SolutionArgs, out: &mut dyn Write) -> Result<Exit> {
     let progress = progress::read(&course.root)?;
     let milestone = chosen(course, args.exercise.as_deref(), &progress)?;
     let (id, project) = (&milestone.id, course.code_owner(milestone));
@@ -44,7 +39,7 @@ pub fn adopt(
         )));
     }
 
-    let (program, description) = if let Some(name) = &wanted.restore {
+    let (program, description) = if let Some(name) = &args.restore {
         let name = name.as_deref().unwrap_or_default();
         (
             read_backup(course, project, name)?,
@@ -52,7 +47,7 @@ pub fn adopt(
         )
     } else {
         require_solutions(course, id)?;
-        let design = Design::named(milestone, wanted.adopt.clone().flatten().as_deref())?;
+        let design = Design::named(milestone, args.adopt.clone().flatten().as_deref())?;
         if !args.reveal && !progress.record(id).passed() {
             return Err(not_passed(milestone, &design.origin, &progress));
         }
@@ -61,7 +56,7 @@ pub fn adopt(
 
     let question = format!("This replaces your whole program with {description}.");
     let question = wrap(&question, WIDTH).join("\n") + "\nContinue?";
-    if !wanted.yes && !confirmed(&question, out)? {
+    if !args.yes && !confirmed(&question, out)? {
         writeln!(out, "Nothing was changed.")?;
         return Ok(Exit::AllPassed);
     }
@@ -85,7 +80,7 @@ pub fn adopt(
         "Undo",
         &format!("cargo checker solution {id} --restore {backup_name}"),
     ));
-    lines.extend(next_steps(course, milestone, wanted, &progress));
+    lines.extend(next_steps(course, milestone, args, &progress));
     writeln!(out, "{}", lines.join("\n"))?;
     Ok(Exit::AllPassed)
 }
@@ -118,7 +113,7 @@ fn not_passed(milestone: &Exercise, origin: &Origin, progress: &Progress) -> Err
 fn next_steps(
     course: &Course,
     milestone: &Exercise,
-    wanted: &AdoptArgs,
+    args: &SolutionArgs,
     progress: &Progress,
 ) -> Vec<String> {
     let id = &milestone.id;
@@ -126,10 +121,10 @@ fn next_steps(
     let next = all.skip_while(|it| it.id != *id).nth(1);
 
     let mut lines = Vec::new();
-    if wanted.adopt.is_some() && !progress.record(id).passed() {
+    if args.adopt.is_some() && !progress.record(id).passed() {
         lines.extend(verbatim("Grade", &format!("cargo checker run {id}")));
     }
-    lines.push(match next.filter(|_| wanted.adopt.is_some()) {
+    lines.push(match next.filter(|_| args.adopt.is_some()) {
         Some(next) => format!("Continue with `cargo checker {}`.", next.id),
         None => "Continue with `cargo checker`.".to_owned(),
     });

@@ -6,7 +6,6 @@ use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::{Pause, Session, Step};
 use crate::book::{Neighbors, TextPage, mdbook};
-use crate::cli::ExperimentArgs;
 use crate::report::diagnostics::fitted;
 use crate::report::{Activity, Detail};
 use crate::terminal::{plain, size};
@@ -93,11 +92,11 @@ impl Session<'_> {
             KeyCode::Char(letter @ ('c' | 'w'))
                 if self.view == View::Verdict && self.verdict.is_pass() =>
             {
-                self.experiment(if letter == 'c' {
-                    Activity::Costs
+                if letter == 'c' {
+                    self.start_if_offered(Activity::Costs, Game::Costs)
                 } else {
-                    Activity::WhatIf
-                })
+                    self.start_if_offered(Activity::WhatIf, Game::WhatIf)
+                }
             }
             KeyCode::Char('c') if self.view == View::Verdict => {
                 if let Some(chart) = self.verdict.inspection.as_mut().filter(|it| it.has_chart()) {
@@ -163,14 +162,6 @@ impl Session<'_> {
             _ if self.view == View::Verdict => Ok(Step::Stay),
             _ => self.show(View::Verdict),
         }
-    }
-
-    fn experiment(&mut self, activity: Activity) -> Result<Step> {
-        let wanted = ExperimentArgs {
-            costs: activity == Activity::Costs,
-            what_if: activity == Activity::WhatIf,
-        };
-        self.start_if_offered(activity, Game::Experiment(wanted))
     }
 
     /// A key that worked in another exercise is not a mistake, so it gets a plain answer instead of an error.

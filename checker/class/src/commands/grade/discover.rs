@@ -12,7 +12,7 @@ use crate::roster::Roster;
 use crate::shard;
 use crate::submission::{Finder, Owners, Reading, Submission, Submissions};
 use crate::time::{Moment, Round};
-use checker::cli::{AssessmentArgs, Count, GradeArgs};
+use checker::cli::{Count, GradeArgs};
 use checker::submission::chosen;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
@@ -56,7 +56,6 @@ impl Class<'_> {
 pub fn discover<'a>(
     course: &'a Course,
     args: &'a GradeArgs,
-    assessment: &AssessmentArgs,
     out: &mut dyn Write,
 ) -> Result<Class<'a>> {
     let due = args
@@ -80,7 +79,7 @@ pub fn discover<'a>(
     let policy = Policy {
         due: due.as_deref(),
         count: args.count,
-        safety_cap: assessment.safety_cap,
+        safety_cap: args.safety_cap,
     };
     let earlier_decisions = term.decisions.clone();
     let mut has_new_decisions = false;

@@ -14,7 +14,7 @@ use std::io::Write;
 use super::decide::decide;
 use super::dry_run::dry_run;
 use crate::seal::Secret;
-use checker::cli::{AssessmentArgs, GradeArgs, GradeCommand};
+use checker::cli::{GradeArgs, GradeCommand};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::Course;
@@ -25,34 +25,16 @@ use course::model::Course;
 /// If something on the command line does not exist, the course does not build, the isolation is not available, or files
 /// cannot be read or written.
 pub fn grade(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<Exit> {
-    grade_with(course, args, &AssessmentArgs::default(), out)
-}
-
-/// Like [`grade`], and also caps points or writes the sheets for interviews.
-///
-/// # Errors
-/// As for [`grade`].
-pub fn grade_with(
-    course: &Course,
-    args: &GradeArgs,
-    assessment: &AssessmentArgs,
-    out: &mut dyn Write,
-) -> Result<Exit> {
     match &args.command {
         Some(GradeCommand::Merge(args)) => merge::merge(course, args, out),
         Some(GradeCommand::Audit(args)) => audit::audit(course, args, out),
         Some(GradeCommand::Decide(args)) => decide(course, args, out),
-        None => grade_class(course, args, assessment, out),
+        None => grade_class(course, args, out),
     }
 }
 
-fn grade_class(
-    course: &Course,
-    args: &GradeArgs,
-    assessment: &AssessmentArgs,
-    out: &mut dyn Write,
-) -> Result<Exit> {
-    let class = discover::discover(course, args, assessment, out)?;
+fn grade_class(course: &Course, args: &GradeArgs, out: &mut dyn Write) -> Result<Exit> {
+    let class = discover::discover(course, args, out)?;
 
     // The command line needs a secret unless this is a dry run.
     let Some(secret) = args.course_secret.as_ref().filter(|_| !args.dry_run) else {
@@ -68,5 +50,5 @@ fn grade_class(
     };
 
     let judged = judge::judge(course, args, &class, Secret::read(secret)?, out)?;
-    publish::publish(course, args, assessment, class, judged, out)
+    publish::publish(course, args, class, judged, out)
 }

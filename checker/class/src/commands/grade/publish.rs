@@ -13,7 +13,7 @@ use crate::commands::summary::summary;
 use crate::commands::term::Finished;
 use crate::commands::unmatched;
 use crate::interview::Interviews;
-use checker::cli::{AssessmentArgs, GradeArgs};
+use checker::cli::GradeArgs;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::Course;
@@ -25,7 +25,6 @@ use runner::pool;
 pub fn publish(
     course: &Course,
     args: &GradeArgs,
-    assessment: &AssessmentArgs,
     mut class: Class,
     judged: Judged,
     out: &mut dyn Write,
@@ -83,7 +82,7 @@ pub fn publish(
     out.write_all(&warnings)?;
     unmatched::print(&unmatched, discovered.has_table, out)?;
 
-    if assessment.interviews {
+    if args.interviews {
         let interviews = Interviews {
             grader: &grader,
             tasks: &tasks,
