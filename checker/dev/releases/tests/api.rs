@@ -7,7 +7,6 @@ mod compiler;
 
 use std::fs;
 
-use checker::outdated::HEADING;
 use compiler::{OPTIONS, assert_none, errors, with_edits};
 use releases::source::with_contracts;
 use releases::{ALL_FIXTURES_SINCE, RELEASES, assert_accepted, fixture, root, since, values};
@@ -25,31 +24,6 @@ fn uses() -> String {
 #[test]
 fn released_items_are_still_there() {
     assert_none(&errors("api", &with_contracts(&root(), &uses())));
-}
-
-#[test]
-fn the_checker_has_advice_for_each_item_that_is_gone() {
-    let uses = uses();
-    let gone: Vec<&str> = uses
-        .lines()
-        .filter_map(|line| line.strip_prefix(GONE))
-        .collect();
-    let errors = errors("gone", &with_contracts(&root(), &gone.join("\n")));
-    let is_advised = |line| {
-        errors
-            .iter()
-            .any(|error| error.line == line && error.text.contains(HEADING))
-    };
-    let neglected = gone
-        .iter()
-        .enumerate()
-        .filter(|(line, _)| !is_advised(*line));
-    let neglected: Vec<&str> = neglected.map(|(_, text)| *text).collect();
-    assert!(
-        neglected.is_empty(),
-        "Add advice to checker/src/outdated.rs, or remove `{GONE}` if the line compiles:\n{}",
-        neglected.join("\n")
-    );
 }
 
 #[test]

@@ -3,15 +3,15 @@
 use std::fs;
 use std::path::Path;
 
-use checker::grading::mistakes;
 use checker::progress::{self, Day};
 use checker::quiz::schedule::{Standing, standing};
 use course::book::expand::Expansion;
+use course::diagnostics::source::Source;
 use course::model::Course;
+use course::quiz::{self, hunt};
 use course::recordings::debrief::Comparison;
-use course::source::Source;
-use course::{hunt, quiz};
 use releases::{RELEASES, fixture, keeps, released, root, today};
+use runner::grading::mistakes;
 use serde::Serialize;
 use serde_json::Value;
 use simulator::record::{Line, RECORD_FORMAT};
@@ -96,7 +96,7 @@ fn every_question_keeps_its_schedule() {
 fn plans_and_records_open_whole() {
     for release in RELEASES {
         let file = fixture(release, "plan.json");
-        let plan = checker::plan::read(&file, release).unwrap();
+        let plan = course::recordings::plan::read(&file, release).unwrap();
         assert_whole(plan, &json(&text(&file)), release);
         let record = text(&fixture(release, "record.jsonl"));
         assert_eq!(

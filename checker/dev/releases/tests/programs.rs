@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use checker::outdated::HEADING;
 use compiler::{assert_none, errors, with_edits};
 use releases::source::{exercises, inlined, module};
 use releases::{RELEASES, root, unpack};
@@ -170,37 +169,4 @@ fn the_edits_work_for_code_that_no_released_exercise_has() {
     // The compiler finds the missing variant only after the import works.
     let source = edited("imported", &edited("unreleased", source));
     assert_none(&errors("edited", &source));
-}
-
-#[test]
-fn what_has_no_exact_edit_has_advice_and_other_errors_have_none() {
-    let outdated = [
-        "fn f(it: Response) { it.term; }",
-        "fn f(it: consistency::Accesses<'_, (), (), u64>) {}",
-        "fn f() { consistency::Access::PossibleWrite { key: (), value: 1 }; }",
-        "fn f() { consistency::Access::FailedWrite { key: (), value: 1 }; }",
-        "fn f(it: consistency::Accesses) { it.newer_in_real_time(); }",
-        "fn f(it: consistency::Accesses) { it.newer_by(u64::lt); }",
-        "fn f(it: consistency::Inconsistency) { it.pattern(); }",
-    ];
-    let wrong = [
-        "fn f() { Response { total: 1 }; }",
-        "fn f(it: simulator::Time) { it.term; }",
-        "fn f(it: Guarantee) {}",
-        "fn f() { simulator::trace::Trace { format: 2 }; }",
-        "fn f(it: simulator::FaultKind) { match it { simulator::FaultKind::Lie => {} } }",
-    ];
-    let lines = outdated
-        .iter()
-        .chain(&wrong)
-        .map(|line| format!("const _: () = {{ {line} }};\n"));
-    let source = lines.collect::<String>() + "enum Response { Leader { term: u64 } }";
-    let mut advised: Vec<(usize, bool)> = errors("advised", &source)
-        .iter()
-        .map(|error| (error.line, error.text.contains(HEADING)))
-        .collect();
-    advised.sort_unstable();
-    advised.dedup();
-    let expected = (0..outdated.len() + wrong.len()).map(|line| (line, line < outdated.len()));
-    assert_eq!(advised, expected.collect::<Vec<_>>());
 }

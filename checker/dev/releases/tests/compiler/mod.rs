@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::LazyLock;
 
-use checker::cargo::{Output, Severity, tool};
+use runner::cargo::{Output, Severity, tool};
 use serde_json::{Value, json};
 
 /// An error of the compiler.
