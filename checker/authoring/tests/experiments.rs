@@ -7,7 +7,6 @@ use std::process::Command;
 
 use course::book::expand::Expansion;
 use course::diagnostics::source::Source;
-use course::manifest::read_experiments;
 use course::recordings::debrief::Comparison;
 use runner::stub::without_api_path;
 use testkit::{Course, root, with_lf};
@@ -112,8 +111,7 @@ fn an_instructor_adds_them_and_a_student_uses_them() {
 
 fn figures_follow_from_the_protocols(course: &Course) {
     let exercise = course::read_exercise(&course.path(""), "replication", ID).unwrap();
-    let recorded =
-        Comparison::read(&course.path(""), &exercise, &read_experiments(&exercise)).unwrap();
+    let recorded = Comparison::read(&course.path(""), &exercise, &exercise.experiments).unwrap();
     // In each phase, a node sends a request to two peers and gets two responses. Each way takes 1 ms.
     let expected = [2.0, 1.0].map(|phases| [phases * 4.0, phases * 2.0].map(|it| (it, it)));
     let figures = recorded

@@ -9,7 +9,6 @@ use walkdir::WalkDir;
 
 use checker::submission::{code_path, given_files};
 use course::error::{Error, Result};
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::paths::name_in;
 use course::rust_source::modules;
@@ -70,7 +69,7 @@ pub fn contract(course: &Course, exercise: &Exercise) -> Result<Vec<(String, Vec
             .map(|(file, text)| (file, text.into_bytes()))
             .collect());
     }
-    if read_milestone(exercise).is_some() {
+    if exercise.milestone.is_some() {
         return used_by_stub(course, exercise);
     }
 

@@ -17,7 +17,6 @@ const INDENT: &str = "    ";
 
 /// A design as one text.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Inlined {
     /// The text, under the name of the root file.
     pub source: Source,
@@ -31,7 +30,6 @@ pub struct Inlined {
 
 /// The file of a module that was inlined.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct ModuleFile {
     /// The module's name.
     pub name: String,
@@ -45,7 +43,6 @@ pub struct ModuleFile {
 
 impl ModuleFile {
     /// Gives its declaration this `#[path]`, among the lines of its parent. Their indices stay.
-    #[doc(hidden)]
     pub fn set_path(&self, lines: &mut [String], path: &str) {
         let Some((item, attributes)) = lines[self.declaration.clone()].split_last_mut() else {
             return;
@@ -57,7 +54,6 @@ impl ModuleFile {
     }
 
     /// Whether its declaration has a `#[path]`, among the lines of its parent.
-    #[doc(hidden)]
     pub fn has_path(&self, lines: &[String]) -> bool {
         lines[self.declaration.clone()]
             .iter()
@@ -71,7 +67,6 @@ fn is_path(attribute: &str) -> bool {
 
 /// Where a line is stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Location {
     /// The file, relative to the course's folder.
     pub file: String,

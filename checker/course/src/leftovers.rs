@@ -7,7 +7,7 @@ use formats::order::OrderBy;
 use crate::book::directive::Directive;
 use crate::book::links::PAGES;
 use crate::book::play::recorded;
-use crate::book::uses::{Use, design_uses, uses};
+use crate::book::uses::{Use, uses};
 use crate::manifest::read::{files, subfolders};
 use crate::model::{Course, Edition};
 use crate::recordings::reference::FOLDER;
@@ -99,10 +99,7 @@ fn recordings(course: &Course, uses: &[Use]) -> Vec<Leftover> {
         Directive::Trace { run, board, .. } => Some(recorded(run, board.as_ref()).file()),
         _ => None,
     });
-    let of_designs = design_uses(course)
-        .into_iter()
-        .map(|place| place.run.file());
-    let shown: BTreeSet<String> = shown.chain(of_designs).collect();
+    let shown: BTreeSet<String> = shown.collect();
     let root = course.root.join(FOLDER);
     let mut found = Vec::new();
     for exercise in subfolders(&root) {

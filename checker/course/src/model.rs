@@ -4,6 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use crate::manifest::debrief::Experiments;
+use crate::manifest::{FailureHint, Milestone};
 use crate::paths::name_in;
 use story::picture::Titled;
 
@@ -87,6 +89,8 @@ pub struct Exercise {
     pub chapter: String,
     /// Its title.
     pub title: String,
+    /// Its earlier titles.
+    pub former_titles: Vec<String>,
     /// What the learner builds, in one sentence.
     pub summary: String,
     /// The kind of exercise.
@@ -97,12 +101,18 @@ pub struct Exercise {
     pub continues: Option<String>,
     /// Its page in the book, relative to `book/src`.
     pub page: Option<PathBuf>,
+    /// Its place in a project, if it is a milestone.
+    pub milestone: Option<Milestone>,
     /// The scenarios that grade it, in order.
     pub scenarios: Vec<Scenario>,
+    /// Hints for specific broken promises and kinds of failure.
+    pub failure_hints: Vec<FailureHint>,
     /// Mistakes that have their own hints.
     pub mistakes: Vec<Mistake>,
     /// The ladder of hints, from a nudge to a sketch.
     pub hints: Vec<String>,
+    /// What a reader can try after a pass.
+    pub experiments: Experiments,
     /// The absolute path of `exercises/<chapter>/<id>`.
     pub folder: PathBuf,
     /// The absolute path of `solutions/<chapter>/<id>`.
@@ -135,6 +145,8 @@ pub struct Scenario {
     pub formerly: Vec<String>,
     /// What it checks, in words.
     pub title: String,
+    /// Its stage, if the exercise is solved in stages.
+    pub stage: Option<u64>,
     /// The points it is worth. None if the stub of an incident passes it already; then it must go on passing.
     pub points: u32,
     /// The hint shown when it fails.

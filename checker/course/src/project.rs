@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use crate::manifest::read::{chapter_of, read_milestone};
+use crate::manifest::read::chapter_of;
 use crate::model::{CONTRACT_FILE, Course, Exercise};
 
 impl Exercise {
@@ -15,14 +15,13 @@ impl Exercise {
     }
 
     fn project_folder(&self) -> Option<PathBuf> {
-        // Most exercises are ruled out without parsing their manifest again.
-        if self.continues.is_none() || !self.folder.join(CONTRACT_FILE).exists() {
+        let project = &self.milestone.as_ref()?.project;
+        if *project == self.id {
             return None;
         }
 
-        let project = read_milestone(self)?.project;
         let root = self.folder.ancestors().nth(3)?;
-        let chapter = chapter_of(root, &project)?;
+        let chapter = chapter_of(root, project)?;
         Some(root.join("exercises").join(chapter).join(project))
     }
 
@@ -43,7 +42,7 @@ impl Exercise {
 
     /// The file with the promises: [`CONTRACT_FILE`] for a milestone, and otherwise [`Exercise::api_file`].
     pub fn contract_file(&self) -> PathBuf {
-        match read_milestone(self) {
+        match self.milestone {
             Some(_) => self.folder.join(CONTRACT_FILE),
             None => self.api_file(),
         }

@@ -255,7 +255,7 @@ fn a_mistake_in_naming_a_design_is_reported() {
     for (words, expected) in [
         ("design=", "does not name a design"),
         ("design=../a", "does not name a design"),
-        ("design=a design=b", "a second design"),
+        ("design=a design=b", "only one of"),
         ("design=a wrong=adds", "only one of"),
         ("design=leader", "`right/` contains: repeated-addition"),
     ] {
@@ -266,4 +266,11 @@ fn a_mistake_in_naming_a_design_is_reported() {
         let error = expand(&course).unwrap_err();
         assert!(error.contains(expected), "{error}");
     }
+
+    course.write(
+        PAGE,
+        "{{#play doubling/small_numbers design=repeated-addition}}\n",
+    );
+    let error = expand(&course).unwrap_err();
+    assert!(error.contains("a design cannot be played"), "{error}");
 }

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use course::manifest::read_stages;
 use course::model::Exercise;
 use testkit::root;
 
@@ -42,10 +41,9 @@ fn steps_on(page: &str) -> Vec<Step<'_>> {
 }
 
 fn titles_by_stage(exercise: &Exercise) -> BTreeMap<u64, BTreeSet<&str>> {
-    let stages = read_stages(exercise);
     let mut titles = BTreeMap::<u64, BTreeSet<&str>>::new();
     for scenario in &exercise.scenarios {
-        let Some(stage) = stages.of(&scenario.test, &scenario.title) else {
+        let Some(stage) = scenario.stage else {
             panic!("{}: give `{}` a `stage`", exercise.id, scenario.test);
         };
         titles.entry(stage).or_default().insert(&scenario.title);

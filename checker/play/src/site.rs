@@ -5,7 +5,6 @@ use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use course::manifest::read_milestone;
 use course::model::Exercise;
 use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
@@ -106,7 +105,7 @@ impl Site<'_> {
         let scenarios: Value = scenarios.collect();
         let exercise = json!({
             "id": id,
-            "isMilestone": read_milestone(self.exercise).is_some(),
+            "isMilestone": self.exercise.milestone.is_some(),
             "scenarios": scenarios,
             "start": self.start,
         });

@@ -62,6 +62,7 @@ fn ungraded(test: &str, title: &str) -> Scenario {
         test: test.to_owned(),
         formerly: Vec::new(),
         title: title.to_owned(),
+        stage: None,
         points: 0,
         hint: String::new(),
     }

@@ -13,7 +13,6 @@ use crate::submission::Files;
 use crate::submission::own_files::{self, MAIN, MANIFEST};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::rust_source::modules::other_place;
 use runner::continuation::{self, Merged, Outcome};
@@ -61,7 +60,7 @@ pub fn continue_exercise(
     let progress = progress::read(&course.root)?;
     let exercise = chosen(course, args.exercise.as_deref(), &progress)?;
     let id = &exercise.id;
-    let starts_project = exercise.continues.is_none() && read_milestone(exercise).is_some();
+    let starts_project = exercise.continues.is_none() && exercise.milestone.is_some();
     if starts_project || exercise.is_later_milestone() {
         let file = exercise.relative(&course.root, &exercise.learner_file());
         writeln!(

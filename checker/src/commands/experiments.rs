@@ -12,7 +12,6 @@ use crate::{shared_crates, terminal};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::manifest::debrief::{Costs, Experiments, WhatIf};
-use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::{Comparison, columns};
 use runner::debrief::{self, Suite};
@@ -38,7 +37,7 @@ pub fn experiment(
         "`--what-if`"
     };
     let (exercise, record) = passed(course, args.exercise.as_deref(), flag)?;
-    let experiments = read_experiments(exercise);
+    let experiments = &exercise.experiments;
     let is_offered = |it: &Experiments| {
         if args.costs {
             it.costs.is_some()
@@ -47,9 +46,7 @@ pub fn experiment(
         }
     };
     if !is_offered(&experiments) {
-        let others = course
-            .exercises()
-            .filter(|it| is_offered(&read_experiments(it)));
+        let others = course.exercises().filter(|it| is_offered(&it.experiments));
         let advice = match Vec::from_iter(others.map(|it| it.id.as_str())).join(", ") {
             none if none.is_empty() => "No exercise in this course does. Omit the flag.".to_owned(),
             others => {

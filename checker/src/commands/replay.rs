@@ -271,7 +271,7 @@ fn with_what_if(exercise: &Exercise, args: &ReplayArgs) -> Option<Exercise> {
         .clone()
         .or_else(planned)
         .filter(|name| exercise.scenario(name).is_none())?;
-    let what_ifs = course::manifest::read_experiments(exercise).what_ifs;
+    let what_ifs = &exercise.experiments.what_ifs;
     let what_if = what_ifs.iter().find(|it| it.test == name)?;
     Some(Exercise {
         scenarios: vec![runner::debrief::scenario(what_if)],

@@ -6,7 +6,6 @@
 use std::path::Path;
 
 use course::manifest::debrief::Experiments;
-use course::manifest::{read_experiments, read_milestone};
 use course::model::{Edition, Exercise};
 use course::quiz;
 use runner::grading::uses_connections;
@@ -120,7 +119,7 @@ pub(crate) struct Activities {
 
 impl Activities {
     pub fn read(root: &Path, edition: Edition, exercise: &Exercise) -> Activities {
-        let experiments = read_experiments(exercise);
+        let experiments = &exercise.experiments;
         let runs_live = exercise.folder.join(LIVE_FILE).exists();
         let has_quiz = root.join(quiz::model::file(&exercise.chapter)).exists();
 
@@ -146,7 +145,7 @@ impl Activities {
         Activities {
             offered: offered.into_iter().flatten().collect(),
             suggestion: live.or_else(|| first_experiment(&experiments)),
-            is_milestone: read_milestone(exercise).is_some(),
+            is_milestone: exercise.milestone.is_some(),
         }
     }
 

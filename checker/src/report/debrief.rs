@@ -6,7 +6,6 @@ use std::path::Path;
 use super::activities::Activities;
 use super::layout::{field, markdown, verbatim};
 use course::book::debrief::Debrief;
-use course::manifest::read_milestone;
 use course::model::{Edition, Exercise};
 
 /// The debrief of an exercise in the course in `root`, with all that there is to try. An empty line follows each part.
@@ -15,7 +14,7 @@ pub fn debrief(root: &Path, edition: Edition, exercise: &Exercise, page: &Debrie
     for activity in Activities::for_reader(root, edition, exercise).offered {
         lines.extend(activity.lines(exercise));
     }
-    if read_milestone(exercise).is_some() {
+    if exercise.milestone.is_some() {
         let command = format!("cargo checker submit {} --repository FOLDER", exercise.id);
         lines.extend(verbatim("Keep", &command));
         lines.extend(field(

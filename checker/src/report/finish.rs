@@ -8,7 +8,6 @@ use colored::Colorize;
 use super::activities::{Activities, Activity};
 use super::layout::{WIDTH, field, verbatim};
 use crate::progress::Progress;
-use course::manifest::read_milestone;
 use course::model::{Course, Edition, Exercise, Route};
 use story::text::{count, wrap};
 
@@ -45,7 +44,7 @@ pub fn finish(course: &Course, progress: &Progress) -> Vec<String> {
         lines.extend(verbatim("Compare", "cargo checker solution EXERCISE"));
     }
     lines.extend(things_to_try(course, &built));
-    if built.iter().any(|it| read_milestone(it).is_some()) {
+    if built.iter().any(|it| it.milestone.is_some()) {
         lines.extend(verbatim("Keep", "cargo checker submit --repository FOLDER"));
     }
     if route.is_some() {

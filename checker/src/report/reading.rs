@@ -6,7 +6,6 @@ use super::layout::{field, verbatim};
 use crate::progress::Progress;
 use course::book::contents;
 use course::book::map::Outline;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise, Route};
 
 /// The lessons to read first, the page, and the contract.
@@ -35,7 +34,12 @@ fn with_page(
 ) -> Vec<String> {
     let mut lines = Vec::new();
     let lessons = on_route(course, exercise, progress)
-        .or_else(|| read_milestone(exercise).and_then(|_| prerequisites(course, exercise)))
+        .or_else(|| {
+            exercise
+                .milestone
+                .as_ref()
+                .and_then(|_| prerequisites(course, exercise))
+        })
         .or_else(|| after_jump(course, exercise, progress))
         .unwrap_or_else(|| in_chapter(course, exercise, progress));
     let text = match (lessons.join(" · "), read_during(course, exercise)) {
@@ -61,7 +65,7 @@ fn with_page(
 /// The titles of the lessons that a milestone's page or guide sends its readers to, if there are any.
 fn read_during(course: &Course, exercise: &Exercise) -> Option<String> {
     // Other exercises need not wait for the whole book to be read.
-    read_milestone(exercise)?;
+    exercise.milestone.as_ref()?;
     let outline = Outline::read(&course.root).ok()?;
     let lessons = outline.read_during(exercise);
     let titles = Vec::from_iter(lessons.iter().map(|(page, _)| &*page.title));

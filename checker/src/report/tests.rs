@@ -45,6 +45,7 @@ pub(super) fn exercise(kind: Kind) -> Exercise {
         test: test.to_owned(),
         formerly: Vec::new(),
         title: title.to_owned(),
+        stage: None,
         points,
         hint: hint().to_owned(),
     });
@@ -57,6 +58,10 @@ pub(super) fn exercise(kind: Kind) -> Exercise {
         minutes: 60,
         continues: None,
         page: None,
+        milestone: None,
+        former_titles: Vec::new(),
+        failure_hints: Vec::new(),
+        experiments: Default::default(),
         scenarios: scenarios.into(),
         mistakes: Vec::new(),
         hints: vec!["a".to_owned(), "b".to_owned(), "c".to_owned()],

@@ -6,7 +6,6 @@ use super::story::Told;
 use super::{Brief, Report, in_full, styled};
 use crate::terminal::plain;
 use course::manifest::debrief::{Costs, WhatIf};
-use course::manifest::read_experiments;
 use course::recordings::debrief::Comparison;
 use runner::grading::{self, ScenarioResult};
 use story::text::count;
@@ -34,7 +33,7 @@ pub fn result(
         None => ".",
     };
     let mut lines = styled(vec![found + prediction], result.outcome.kind());
-    let costs = read_experiments(report.exercise).costs;
+    let costs = &report.exercise.experiments.costs;
     let designs = designs(recorded, costs.as_ref(), &result.test);
     match failure {
         None => {}

@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::rust_source::modules::named;
 
@@ -87,7 +86,7 @@ impl MilestoneList {
     /// One list for each project that has milestones among these exercises.
     fn files(exercises: &[&Exercise]) -> Files {
         let mut projects = BTreeMap::<String, Vec<String>>::new();
-        for exercise in exercises.iter().filter(|it| read_milestone(it).is_some()) {
+        for exercise in exercises.iter().filter(|it| it.milestone.is_some()) {
             let milestones = projects.entry(main_file(exercise)).or_default();
             milestones.push(exercise.id.clone());
         }

@@ -49,11 +49,9 @@ impl Plan {
             let files = [code(folder), format!("{folder}/{CONTRACT_FILE}")];
             !files.iter().any(|it| evidence.deleted.contains(it))
         });
-        let released = course::manifest::releases::read(&new.root).unwrap_or_default();
+        let released = course::manifest::releases::exercises(&new.root).unwrap_or_default();
         let is_named = |folder: &str| {
-            let mut releases = released.iter();
-            releases.any(|release| release.exercises.contains_key(&id(folder)))
-                || added.iter().any(|added| id(added) == id(folder))
+            released.contains(&id(folder)) || added.iter().any(|added| id(added) == id(folder))
         };
         let came_with_course = |folder: &&str| {
             own.files_in(folder).any(|it| known.had(it)) || known.is_blind() && is_named(folder)

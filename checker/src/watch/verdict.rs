@@ -16,7 +16,6 @@ use crate::report::story::{Told, WIDEST};
 use crate::report::{self, Brief, CompilerWarnings, Detail, Next, Report};
 use crate::terminal::plain;
 use course::book::rules::Rule;
-use course::manifest::{Stages, read_stages};
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
@@ -29,8 +28,7 @@ pub struct Verdict<'c> {
     course: &'c Course,
     pub exercise: &'c Exercise,
     scan: Scan,
-    /// These three are read when the grading ends, so that drawing reads no files.
-    stages: Stages,
+    /// These two are read when the grading ends, so that drawing reads no files.
     offer: Vec<String>,
     debrief: Vec<String>,
     /// Known once the code has been built.
@@ -71,7 +69,6 @@ impl<'c> Verdict<'c> {
             course,
             exercise,
             scan: Scan::of(&course.root, exercise),
-            stages: Stages::default(),
             offer: Vec::new(),
             debrief: Vec::new(),
             compiler_warnings: None,
@@ -175,7 +172,6 @@ impl<'c> Verdict<'c> {
         if let Ok(result) = &graded
             && matches!(result, Graded::Ran { .. })
         {
-            self.stages = read_stages(self.exercise);
             self.offer = self.offer(&result);
             self.assertion = result.assertion().cloned();
             let report = self.report(result);
@@ -315,7 +311,7 @@ impl<'c> Verdict<'c> {
 
     /// The failures, grouped by their symptom.
     fn entries(&self) -> Vec<Vec<&ScenarioResult>> {
-        let mut failures = grading::rank_failures(&self.stages, self.results());
+        let mut failures = grading::failures(self.exercise, self.results());
         failures.retain(|failure| !self.is_deferred(&failure.test));
         failures.extend(&self.early);
         let assertion = self.assertion.iter().map(|story| vec![story]);

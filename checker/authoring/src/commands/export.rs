@@ -10,7 +10,6 @@ use checker::cli::ExportArgs;
 use checker::rename::SELECTION_FILE;
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use story::text::count;
 
@@ -50,7 +49,7 @@ pub fn export(course: &Course, args: &ExportArgs, out: &mut dyn Write) -> Result
     let (args, source) = completed(course, args)?;
     let revealed = args.reveal.iter().map(|name| {
         let exercise = course::select(course, name)?;
-        if read_milestone(exercise).is_some() {
+        if exercise.milestone.is_some() {
             return Err(Error::Usage(format!(
                 "`{}` is a milestone, so its code cannot be revealed\n\
                  A project has only one stub, which students have already edited. To help them\n\

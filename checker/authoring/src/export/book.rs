@@ -14,7 +14,7 @@ use course::book::directive::Directive;
 use course::book::expand::Expansion;
 use course::book::lessons::Lessons;
 use course::book::links::{self, Link};
-use course::book::pages::{costs, directives, figure_folders, questions};
+use course::book::pages::{directives, figure_folders, questions};
 use course::book::site::{INSTRUCTOR_PAGES, is_standalone};
 use course::book::{folds, guides};
 use course::diagnostics::problem::{Code, Problem};
@@ -62,10 +62,6 @@ pub fn cut(
     let mut lost = BTreeMap::new();
     for (path, (page, _)) in &pages {
         let mut cuts = withheld_directives(withheld, &has_quiz, page);
-        let charts = costs(page)
-            .into_iter()
-            .filter(|(id, _)| withheld.exercise(id));
-        cuts.extend(charts.map(|(_, span)| (span, String::new())));
         if !lessons.chapters(path).iter().any(|id| has_quiz(id)) {
             cuts.extend(
                 questions(page)
@@ -223,9 +219,13 @@ fn withheld_directives(
 ) -> Vec<Edit> {
     let (mut placed, _) = directives(page);
     placed.retain(|placed| match &placed.directive {
-        Directive::Exercise { id } => withheld.exercise(id),
+        Directive::Exercise { id } | Directive::Costs { id } => withheld.exercise(id),
         Directive::Quiz { chapter } => !has_quiz(chapter),
-        Directive::Api { .. } | Directive::Map(_) | Directive::Trace { .. } => false,
+        Directive::Api { .. }
+        | Directive::Map(_)
+        | Directive::Questions
+        | Directive::Figure { .. }
+        | Directive::Trace { .. } => false,
     });
     let cuts = placed.into_iter().map(|it| (it.span, String::new()));
     cuts.collect()

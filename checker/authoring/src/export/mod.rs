@@ -50,7 +50,6 @@ use course::book::site::is_generated_head;
 use course::diagnostics::problem::{Code, Problem};
 use course::error::{Error, Result};
 use course::leftovers::leftovers;
-use course::manifest::read_milestone;
 use course::model::{CONTRACT_FILE, Course, Exercise, STUB_FILE};
 use course::rust_source::markers::Earlier;
 use findings::Findings;
@@ -239,7 +238,7 @@ fn gather_exercise(
     ] {
         gatherer.optional(&file(name));
     }
-    if read_milestone(exercise).is_some() {
+    if exercise.milestone.is_some() {
         gatherer.required(&file(CONTRACT_FILE));
     }
 

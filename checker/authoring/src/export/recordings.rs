@@ -7,7 +7,7 @@ use super::private::Removed;
 use super::{Files, Withheld};
 use course::book::directive::Directive;
 use course::book::play::{module_file, plan_file, recorded};
-use course::book::uses::{design_uses, uses};
+use course::book::uses::uses;
 use course::model::Course;
 use course::recordings::reference::FOLDER;
 
@@ -39,17 +39,6 @@ pub fn cut(course: &Course, withheld: &Withheld, files: &mut Files) {
         replace(file, written, &current);
     }
 
-    for place in design_uses(course) {
-        let run = &place.run.reference;
-        let file = files.get_mut(&*place.source.name);
-        if let Some(file) = file.filter(|_| withheld.exercise(&run.exercise)) {
-            shown.insert(place.run.file());
-            let written = &place.source.text[place.span];
-            let current = with_name(written, &format!("{}/", run.exercise), &run.scenario);
-            replace(file, written, &current);
-        }
-    }
-
     for exercise in &withheld.exercises {
         let (folder, module) = (
             format!("{FOLDER}/{}/", exercise.id),
@@ -74,9 +63,6 @@ pub fn cut_private(course: &Course, private: &Removed, files: &mut Files) {
             runs.extend(board.as_ref().map(|_| plan_file(run)));
             places.push((place.source, place.span, runs));
         }
-    }
-    for place in design_uses(course) {
-        places.push((place.source, place.span, vec![place.run.file()]));
     }
 
     let (mut shown, mut hidden) = (BTreeSet::new(), BTreeSet::new());

@@ -11,7 +11,6 @@ use course::diagnostics::source::{Source, TEXT_LIMIT};
 use course::error::{BuildErrors, Error, Result};
 use course::inlined::Inlined;
 use course::manifest::debrief::{Costs, Experiments, SUITE};
-use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::{Comparison, Design, FILE, columns};
 use course::rust_source::suite;
@@ -31,7 +30,7 @@ pub fn file(course: &Course, exercise: &Exercise) -> String {
 
 /// Whether an exercise needs that file.
 pub fn is_wanted(exercise: &Exercise) -> bool {
-    !read_experiments(exercise).tests().is_empty()
+    !exercise.experiments.tests().is_empty()
 }
 
 /// The files of these exercises.
@@ -42,7 +41,7 @@ pub fn texts(course: &Course, exercises: &[&Exercise]) -> Result<Texts> {
         let recorder = Recorder {
             course,
             exercise,
-            experiments: read_experiments(exercise),
+            experiments: exercise.experiments.clone(),
         };
         let json = serde_json::to_string(&recorder.compare()?).map_err(io::Error::from)?;
         texts.insert(file(course, exercise), lines(&json));

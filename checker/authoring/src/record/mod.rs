@@ -122,7 +122,6 @@ pub fn check_names(course: &Course, exercises: &[&Exercise]) -> Result<Vec<Chang
     let mut names = Vec::new();
     for (reference, place) in &runs {
         names.extend(place.is_recorded.then(|| reference.file()));
-        names.extend(place.designs.iter().map(|run| run.file()));
         names.extend(place.needs_plan.then(|| plan_file(reference)));
     }
     for exercise in exercises {
@@ -155,8 +154,7 @@ fn needed<'c>(
     let mut variants = Vec::new();
     for &exercise in exercises {
         let places = || runs.iter().filter(|(run, _)| run.exercise == exercise.id);
-        let design_runs = places().flat_map(|(_, place)| &place.designs);
-        for design in BTreeSet::from_iter(design_runs.map(|run| &run.design)) {
+        for design in BTreeSet::from_iter(places().filter_map(|(run, _)| run.design())) {
             variants.push(Variant::right(exercise, design)?);
         }
 
@@ -164,7 +162,7 @@ fn needed<'c>(
             places()
                 .filter_map(|(run, place)| (place.is_recorded || place.is_played).then_some(run))
         };
-        if shown().any(|shown| !matches!(shown.run, Run::Wrong { .. })) {
+        if shown().any(|shown| matches!(shown.run, Run::Right { .. } | Run::RightUnder { .. })) {
             variants.push(Variant::solution(course, exercise)?);
         }
         if shown().any(|run| run.slug().is_some())

@@ -64,15 +64,11 @@ struct Recorder<'r> {
 
 impl Recorder<'_> {
     fn texts(&self) -> Result<Texts> {
-        let mut texts = Texts::new();
         if self.place.is_recorded {
-            texts.extend(self.trace_and_plan()?);
+            self.trace_and_plan()
+        } else {
+            Ok(Texts::new())
         }
-        for run in &self.place.designs {
-            let trace = self.success(&format!("right/{}", run.design), Some(run.seed()), None)?;
-            texts.insert(run.file(), self.text(trace)?);
-        }
-        Ok(texts)
     }
 
     fn text(&self, trace: Option<Trace>) -> Result<String> {
@@ -88,6 +84,10 @@ impl Recorder<'_> {
                 (story.trace, Some(story.plan))
             }
             Run::Right { seed } => (self.success(SOLUTION, Some(seed.unwrap_or(1)), None)?, None),
+            Run::Design { name, seed } => {
+                let design = format!("right/{name}");
+                (self.success(&design, Some(seed.unwrap_or(1)), None)?, None)
+            }
             Run::RightUnder { slug } => (
                 self.success(SOLUTION, None, Some(&self.failure(slug, None)?.plan))?,
                 None,

@@ -6,12 +6,11 @@ use std::ops::Range;
 use course::book::directive::Directive;
 use course::book::play::recorded;
 use course::book::shelf::{Missing, Shelf};
-use course::book::uses::{DesignUse, design_uses, uses};
+use course::book::uses::uses;
 use course::diagnostics::problem::{Code, Problem};
 use course::diagnostics::source::Source;
 use course::error::Result;
 use course::model::{Course, Exercise, Kind};
-use course::recordings::design_run::DesignRun;
 use course::recordings::reference::Reference;
 
 /// The runs that are shown, each with the first place that shows it.
@@ -32,8 +31,6 @@ pub struct Wanted {
     pub needs_plan: bool,
     /// Whether any board has its recording to fall back on.
     pub is_on_board: bool,
-    /// The runs of other designs that are shown with the same scenario and seed.
-    pub designs: BTreeSet<DesignRun>,
 }
 
 impl Wanted {
@@ -46,7 +43,6 @@ impl Wanted {
             is_recorded: false,
             needs_plan: false,
             is_on_board: false,
-            designs: BTreeSet::new(),
         }
     }
 
@@ -84,19 +80,6 @@ pub fn wanted(course: &Course, exercises: &[&Exercise]) -> Result<Runs> {
             first.needs_plan |= is_played && is_recorded;
             first.is_on_board |= board.is_some() && is_recorded;
         }
-    }
-
-    for DesignUse {
-        run, source, span, ..
-    } in design_uses(course)
-    {
-        if let Err(problem) = shelf.check_design(&run) {
-            problems.push(problem.at(&source, span.clone(), ""));
-        }
-        let place = Wanted::at(source, span);
-        problems.extend(check(course, &shelf, &run.reference, &place));
-        let first = wanted.entry(run.reference.clone()).or_insert(place);
-        first.designs.insert(run);
     }
 
     if problems.is_empty() {

@@ -3,7 +3,6 @@
 use super::names::Names;
 use super::template::{self, File, Kind};
 use course::error::{Error, Result};
-use course::manifest::read_milestone;
 use course::model::{CONTRACT_FILE, Course, Exercise};
 use course::rust_source::suite;
 
@@ -73,7 +72,10 @@ fn can_start_project(exercise: &Exercise) -> bool {
 }
 
 fn belongs(exercise: &Exercise, project: &str) -> bool {
-    read_milestone(exercise).is_some_and(|milestone| milestone.project == project)
+    exercise
+        .milestone
+        .as_ref()
+        .is_some_and(|milestone| milestone.project == project)
 }
 
 /// The files of a node's template, with the promises and the specification in files of their own.

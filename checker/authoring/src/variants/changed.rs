@@ -10,7 +10,7 @@ use crate::{git, milestones};
 use course::book::directive::Directive;
 use course::book::links::PAGES;
 use course::book::play::module_file;
-use course::book::uses::{design_uses, uses};
+use course::book::uses::uses;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use course::quiz;
@@ -64,12 +64,9 @@ pub fn changed<'c>(course: &'c Course, since: Option<&str>) -> Result<Vec<&'c Ex
         }));
     };
     let (uses, _) = uses(course);
-    let design_uses = design_uses(course);
     let shows = |path: &str, exercise: &Exercise| {
         let mut here = uses.iter().filter(|used| *used.source.name == *path);
-        let mut designs = design_uses.iter().filter(|used| *used.source.name == *path);
-        let shows_design = designs.any(|used| used.run.reference.exercise == exercise.id);
-        shows_design || here.any(|used| matches!(&used.directive, Directive::Trace { run, .. } if run.exercise == exercise.id))
+        here.any(|used| matches!(&used.directive, Directive::Trace { run, .. } if run.exercise == exercise.id))
     };
     let mut affected = Vec::new();
     for path in &paths {

@@ -6,12 +6,11 @@ use super::check::{Line, line};
 use super::sources;
 use crate::milestones;
 use course::diagnostics::problem::did_you_mean;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 
 /// `None` for an ordinary exercise.
 pub fn check(course: &Course, exercise: &Exercise) -> Option<Line> {
-    let milestone = read_milestone(exercise)?;
+    let milestone = exercise.milestone.as_ref()?;
     let requests = milestone.requests.iter();
     let mut reasons = Vec::from_iter(requests.filter_map(|it| wrong_request(course, exercise, it)));
 
@@ -46,8 +45,12 @@ fn wrong_request(course: &Course, exercise: &Exercise, request: &String) -> Opti
         ));
     }
 
-    let lists_it =
-        |other: &&Exercise| read_milestone(other).is_some_and(|it| it.requests.contains(request));
+    let lists_it = |other: &&Exercise| {
+        other
+            .milestone
+            .as_ref()
+            .is_some_and(|it| it.requests.contains(request))
+    };
     let earlier = milestones::before(course, exercise)
         .into_iter()
         .find(lists_it)?;

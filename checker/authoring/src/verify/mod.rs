@@ -43,7 +43,7 @@ use crate::scaffold::placeholders;
 use crate::variants::{self, Built, Kind, Program, Variant};
 use checker::cli::VerifyPart;
 use checker::program::meanwhile;
-use course::book::uses::design_uses;
+use course::book::uses::uses;
 use course::diagnostics::problem::Problem;
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -67,8 +67,8 @@ pub fn verify(
     out: &mut dyn Write,
 ) -> Result<Exit> {
     let (mut checks, mut variants) = variants(course, exercises);
-    let shown_designs = design_uses(course);
-    variants.retain(|variant| options.builds(variant, &shown_designs));
+    let (shown, _) = uses(course);
+    variants.retain(|variant| options.builds(variant, &shown));
     let built = variants::build(course, variants, options.sharing)?;
     let mut warnings = Vec::new();
     let counterexamples = check_programs(course, &built, options, &mut checks, &mut warnings)?;

@@ -2,7 +2,8 @@
 
 use crate::variants::{Kind, Sharing, Variant};
 use checker::cli::VerifyPart;
-use course::book::uses::DesignUse;
+use course::book::directive::Directive;
+use course::book::uses::Use;
 
 /// The options of [`verify`](super::verify).
 #[derive(Clone, Copy, Debug)]
@@ -28,11 +29,14 @@ impl Options {
 
     /// Whether this implementation is built. Pages also show recorded runs of the solution, and of
     /// the designs in `shown`.
-    pub(super) fn builds(self, variant: &Variant, shown: &[DesignUse]) -> bool {
+    pub(super) fn builds(self, variant: &Variant, shown: &[Use]) -> bool {
         let is_recorded = match variant.kind {
             Kind::Solution => true,
-            Kind::Right => shown.iter().any(|DesignUse { run, .. }| {
-                run.reference.exercise == variant.exercise.id && run.design == variant.slug
+            Kind::Right => shown.iter().any(|used| match &used.directive {
+                Directive::Trace { run, .. } => {
+                    run.exercise == variant.exercise.id && run.design() == Some(&variant.slug)
+                }
+                _ => false,
             }),
             _ => false,
         };
@@ -52,7 +56,7 @@ mod tests {
             "{{#trace doubling/small_numbers design=repeated-addition}}",
         );
         let course = course::read(&folder.path("")).unwrap();
-        let shown = course::book::uses::design_uses(&course);
+        let (shown, _) = course::book::uses::uses(&course);
         let options = Options {
             sharing: Sharing::Batched,
             only: Some(VerifyPart::Stories),

@@ -6,7 +6,6 @@ use super::sources;
 use crate::milestones;
 use crate::variants::Program;
 use course::error::Result;
-use course::manifest::read_milestone;
 use course::model::{Course, Kind};
 use course::rust_source::lexer::tokens;
 use formats::record::AFTER_A_RESTART;
@@ -34,7 +33,7 @@ pub fn unnoticed(course: &Course, solution: &Program) -> Result<Vec<String>> {
     // A project has one `api.rs`, which already has the requests of later milestones.
     for later in milestones::after(course, exercise)
         .into_iter()
-        .filter_map(read_milestone)
+        .filter_map(|it| it.milestone.as_ref())
     {
         variants.retain(|variant| !later.requests.contains(variant));
     }

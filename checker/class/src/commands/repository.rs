@@ -9,7 +9,6 @@ use checker::progress;
 use checker::report::layout::{WIDTH, row, verbatim};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::grading::Graded;
 use story::text::wrap;
@@ -88,7 +87,7 @@ pub fn repository(
 }
 
 fn last_milestone<'c>(course: &'c Course, names: &[String]) -> Result<&'c Exercise> {
-    let all = Vec::from_iter(course.exercises().filter(|it| read_milestone(it).is_some()));
+    let all = Vec::from_iter(course.exercises().filter(|it| it.milestone.is_some()));
     let Some(&first) = all.first() else {
         return Err(Error::Usage(NO_PROJECT.to_owned()));
     };

@@ -1,7 +1,6 @@
 //! The file with each milestone's contract, and the results in detail.
 
 use course::error::Result;
-use course::manifest::read_experiments;
 use course::recordings::debrief::LEGEND;
 use runner::debrief::needs_assumption;
 use runner::grading::Outcome;
@@ -63,7 +62,7 @@ fn milestone(project: &Project, number: usize, suite: &SuiteResult) -> Result<Ve
 }
 
 fn costs(project: &Project, measurements: &Measurements) -> Vec<String> {
-    let Some(costs) = read_experiments(project.last).costs else {
+    let Some(costs) = &project.last.experiments.costs else {
         return Vec::new();
     };
     let heading = "## Costs".to_owned();

@@ -3,7 +3,6 @@
 use checker::report::Bar;
 use course::error::{Error, Result};
 use course::manifest::debrief::WhatIf;
-use course::manifest::read_experiments;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::Figure;
 use runner::debrief::{self, Suite};
@@ -66,7 +65,7 @@ pub struct Measurements {
 
 impl Measurements {
     pub fn take(course: &Course, milestone: &Exercise) -> Result<Measurements> {
-        let experiments = read_experiments(milestone);
+        let experiments = &milestone.experiments;
         let mut measurements = Measurements::default();
         if experiments.tests().is_empty() {
             return Ok(measurements);
@@ -85,10 +84,10 @@ impl Measurements {
             measurements.costs = suite.costs()?.ok();
         }
         let total = experiments.what_ifs.len();
-        for (index, what_if) in experiments.what_ifs.into_iter().enumerate() {
+        for (index, what_if) in experiments.what_ifs.iter().enumerate() {
             bar.say(format!("Running what-if {} of {total}", index + 1));
-            let outcome = suite.what_if(&what_if)?.outcome;
-            measurements.what_ifs.push((what_if, outcome));
+            let outcome = suite.what_if(what_if)?.outcome;
+            measurements.what_ifs.push((what_if.clone(), outcome));
         }
         Ok(measurements)
     }

@@ -5,7 +5,6 @@ use crate::identity::folded;
 use crate::sanitize::name;
 use crate::table::number;
 use checker::cli::RosterArgs;
-use course::manifest::read_former_titles;
 use course::model::Exercise;
 
 /// A column to fill.
@@ -118,7 +117,7 @@ fn called(sheet: &mut Sheet, wanted: &str) -> Result<Column, String> {
 
 /// The column with the id, the title or a former title of an exercise.
 fn named_after(sheet: &mut Sheet, exercise: &Exercise) -> Result<Option<Column>, String> {
-    let mut names = read_former_titles(exercise);
+    let mut names = exercise.former_titles.clone();
     names.extend([exercise.id.clone(), exercise.title.clone()]);
     let found = fitting(sheet, |column| {
         names.iter().any(|name| is_titled(column, name))

@@ -9,7 +9,6 @@ use super::clues::{is_backup, letters};
 use super::unpack::{Contents, Entry};
 use super::{Found, Taken};
 use checker::submission::{MilestoneList, main_file};
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::stub::stubs_of;
 
@@ -39,7 +38,7 @@ pub struct Program<'a> {
 impl<'c> Project<'c> {
     /// All projects of a course, for a run that grades these exercises.
     pub fn all(course: &'c Course, graded: &[&Exercise]) -> Vec<Project<'c>> {
-        let is_first = |it: &&Exercise| read_milestone(it).is_some() && !it.is_later_milestone();
+        let is_first = |it: &&Exercise| it.milestone.is_some() && !it.is_later_milestone();
         let project = |first| {
             let milestones = course.sharing_code(first);
             let ids = || milestones.iter().map(|it| it.id.as_str());

@@ -58,20 +58,25 @@ fn find(root: &Path, module: &str) -> Vec<String> {
 /// The description of the first public type, and a definition list of signatures with their descriptions.
 fn markdown(source: &str) -> String {
     let (mut text, mut comment) = (String::new(), Vec::new());
+    let mut is_private = false;
     let mut is_hidden = false;
     let mut lines = source.lines();
     while let Some(line) = lines.next() {
         if line.starts_with("impl") {
-            is_hidden = !is_public(source, line);
+            is_private = is_hidden || !is_public(source, line);
         } else if line == "}" {
-            is_hidden = false;
+            is_private = false;
         }
         let line = line.trim();
         if let Some(words) = line.strip_prefix("///") {
             comment.push(words.trim());
+        } else if line == "#[doc(hidden)]" {
+            is_hidden = true;
+        } else if is_hidden {
+            // Skip the item's lines, up to the one that resets this below.
         } else if line.starts_with("pub struct ") && text.is_empty() {
             text += &format!("{}\n\n", prose(&comment));
-        } else if !is_hidden && (line.starts_with("pub fn ") || line.starts_with("pub const ")) {
+        } else if !is_private && (line.starts_with("pub fn ") || line.starts_with("pub const ")) {
             text += &format!(
                 "`{}`\n: {}\n\n",
                 signature(line, &mut lines),
@@ -80,6 +85,7 @@ fn markdown(source: &str) -> String {
         }
         if line.is_empty() || line.ends_with(['{', ';']) && !line.starts_with("///") {
             comment.clear();
+            is_hidden = false;
         }
     }
     text
@@ -150,7 +156,20 @@ impl Inner {
     }
 }
 
+#[doc(hidden)]
+impl Clock<u8> {
+    /// Hidden.
+    pub fn wind(&self) {
+    }
+}
+
 impl<T> Clock<T> {
+    /// Hidden.
+    #[doc(hidden)]
+    pub fn gears(
+        &self,
+    ) -> u8 {
+    }
     /// The start.
     pub const ZERO: u64 = 0;
     /// Sets it;

@@ -31,7 +31,6 @@ pub fn check(root: &Path) -> Result<(), Vec<Problem>> {
 }
 
 /// Like [`check`], and adds a warning for each directive whose result is empty or ambiguous.
-#[doc(hidden)]
 pub fn check_and_warn(root: &Path, warnings: &mut Vec<String>) -> Result<(), Vec<Problem>> {
     let mut problems = Vec::new();
     let pages = read_pages(root, &mut problems);

@@ -16,7 +16,6 @@ const CLOSING: &str = "closing.md";
 
 /// A page in the table of contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Entry {
     /// Its path in the book.
     pub path: String,

@@ -7,12 +7,11 @@ use story::escape::html;
 use super::shelf::{Missing, Shelf};
 use crate::diagnostics::problem::{Code, Problem};
 use crate::manifest::debrief::Costs;
-use crate::manifest::read_experiments;
 use crate::recordings::debrief::{Comparison, LEGEND};
 
 pub(super) fn figure(root: &Path, shelf: &Shelf<'_>, id: &str) -> Result<String, Missing> {
     let exercise = shelf.exercise(id)?;
-    let experiments = read_experiments(&exercise);
+    let experiments = &exercise.experiments;
     let Some(costs) = &experiments.costs else {
         let problem = Problem::new(Code::MissingKey, format!("`{id}` has no costs to show"));
         return Err(Missing::Here(

@@ -7,7 +7,7 @@ use pulldown_cmark::{Event, Tag};
 
 use super::links::PAGES;
 use super::markdown::events;
-use super::pages::scan;
+use super::pages::directives;
 use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::model::Exercise;
@@ -93,11 +93,11 @@ fn prediction(page: &Source, span: Range<usize>) -> Result<Option<Prediction>, P
 /// Recorded runs would crowd the pass screen, and `debrief --costs` takes the place of charts.
 fn without_directives(lesson: &str) -> String {
     let lesson = Source::new("", lesson);
-    let (directives, _) = scan(&lesson);
+    let (found, _) = directives(&lesson);
 
     let mut text = lesson.text.to_string();
-    for (_, span) in directives.into_iter().rev() {
-        text.replace_range(span, "");
+    for placed in found.into_iter().rev() {
+        text.replace_range(placed.span, "");
     }
     text
 }

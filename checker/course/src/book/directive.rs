@@ -8,7 +8,6 @@ use super::map::{PARTS, Part};
 use super::play::Board;
 use crate::diagnostics::problem::did_you_mean;
 use crate::manifest::id::is_kebab_case;
-use crate::recordings::design_run::DesignRun;
 use crate::recordings::reference::{DirectiveError, FORM, Reference, Run, Word, words};
 
 /// A directive on a page.
@@ -30,6 +29,18 @@ pub enum Directive {
     Quiz {
         /// The chapter's id.
         chapter: String,
+    },
+    /// The questions whose lesson is this page.
+    Questions,
+    /// An interactive figure.
+    Figure {
+        /// The name of its folder.
+        name: String,
+    },
+    /// The comparison of the costs of an exercise's designs.
+    Costs {
+        /// The exercise's id.
+        id: String,
     },
     /// The picture of a recorded run.
     Trace {
@@ -65,40 +76,6 @@ const MDBOOKS: [&str; 5] = [
     "title",
 ];
 
-/// Any directive of ours. [`Directive`] is released, so it cannot get more variants.
-#[derive(Debug)]
-pub(super) enum Any {
-    Released(Box<Directive>),
-    Questions,
-    Figure {
-        name: String,
-    },
-    Costs {
-        id: String,
-    },
-    DesignTrace {
-        run: DesignRun,
-        caption: Option<String>,
-    },
-}
-
-impl From<Directive> for Any {
-    fn from(directive: Directive) -> Any {
-        Any::Released(Box::new(directive))
-    }
-}
-
-/// Parses a directive, including `{{#` and `}}`. Returns `None` for a valid one that is not a [`Directive`].
-///
-/// # Errors
-/// The first problem.
-pub fn parse(text: &str) -> Result<Option<Directive>, DirectiveError> {
-    Ok(match parse_any(text)? {
-        Some(Any::Released(directive)) => Some(*directive),
-        _ => None,
-    })
-}
-
 /// The length of the directive that `text` begins with, including `}}`. If it has no end, the length of its first line.
 pub fn length(text: &str) -> usize {
     let mut lines = text.split_inclusive('\n');
@@ -130,8 +107,8 @@ pub(super) fn excerpt(text: &str) -> Range<usize> {
     text.find('\n').filter(|_| is_trace(text)).unwrap_or(end)..end
 }
 
-/// Returns `None` for a directive of mdBook.
-pub(super) fn parse_any(text: &str) -> Result<Option<Any>, DirectiveError> {
+/// Parses a directive, including `{{#` and `}}`. Returns `None` for a directive of mdBook.
+pub(super) fn parse(text: &str) -> Result<Option<Directive>, DirectiveError> {
     if !text.starts_with(OPEN) || !text.ends_with(CLOSE) {
         let help = match is_trace(text) {
             true => "end it with `}}`, before the next empty line",
@@ -146,7 +123,7 @@ pub(super) fn parse_any(text: &str) -> Result<Option<Any>, DirectiveError> {
     inside(&text[OPEN.len()..excerpt(text).start]).map_err(shift)
 }
 
-fn inside(text: &str) -> Result<Option<Any>, DirectiveError> {
+fn inside(text: &str) -> Result<Option<Directive>, DirectiveError> {
     let (caption, rest) = caption(text)?;
     let all = words(&rest);
     let end = text.trim_end().len();
@@ -160,19 +137,19 @@ fn inside(text: &str) -> Result<Option<Any>, DirectiveError> {
     match *name {
         "exercise" => {
             let id = only(arguments, end, "exercise", "primary-backup")?;
-            Ok(Some(Directive::Exercise { id }.into()))
+            Ok(Some(Directive::Exercise { id }))
         }
         "api" => {
             let module = only(arguments, end, "api", "node-id")?;
-            Ok(Some(Directive::Api { module }.into()))
+            Ok(Some(Directive::Api { module }))
         }
         "costs" => {
             let id = only(arguments, end, "costs", "primary-backup")?;
-            Ok(Some(Any::Costs { id }))
+            Ok(Some(Directive::Costs { id }))
         }
         "figure" => {
             let name = only(arguments, end, "figure", "quorums")?;
-            Ok(Some(Any::Figure { name }))
+            Ok(Some(Directive::Figure { name }))
         }
         "map" => {
             let part = PARTS
@@ -188,10 +165,10 @@ fn inside(text: &str) -> Result<Option<Any>, DirectiveError> {
                     &help,
                 ));
             };
-            Ok(Some(Directive::Map(*part).into()))
+            Ok(Some(Directive::Map(*part)))
         }
         "questions" => match arguments.first() {
-            None => Ok(Some(Any::Questions)),
+            None => Ok(Some(Directive::Questions)),
             Some((_, span)) => Err(error(
                 span.start..end,
                 "this directive takes no arguments",
@@ -200,24 +177,19 @@ fn inside(text: &str) -> Result<Option<Any>, DirectiveError> {
         },
         "quiz" => {
             let chapter = only(arguments, end, "quiz", "replication")?;
-            Ok(Some(Directive::Quiz { chapter }.into()))
+            Ok(Some(Directive::Quiz { chapter }))
         }
         "trace" | "play" => {
             let caption = caption.map(|(caption, _)| caption);
-            if *name == "trace"
-                && let Some(run) = DesignRun::of_words(arguments, end)?
-            {
-                return Ok(Some(Any::DesignTrace { run, caption }));
-            }
-
             let mut arguments = arguments.to_vec();
             let board = (*name == "play").then(|| Board::take(&mut arguments));
-            let run = Reference::of_words(&arguments, end).map_err(|mut error| {
-                if error.help == FORM {
-                    error.help.push_str(", then optionally `caption=\"…\"`");
-                }
-                error
-            })?;
+            let form = format!("{FORM}, then optionally `caption=\"…\"`");
+            let run = Reference::of_words(&arguments, end, &form)?;
+
+            if board.is_some() && run.design().is_some() {
+                let help = "write `trace` instead of `play`, or remove `design=…`";
+                return Err(error(span.clone(), "a design cannot be played", help));
+            }
             let needs_failure = board
                 .as_ref()
                 .is_some_and(|board| board.recording.is_none());
@@ -229,14 +201,11 @@ fn inside(text: &str) -> Result<Option<Any>, DirectiveError> {
                     help,
                 ));
             }
-            Ok(Some(
-                Directive::Trace {
-                    run,
-                    caption,
-                    board,
-                }
-                .into(),
-            ))
+            Ok(Some(Directive::Trace {
+                run,
+                caption,
+                board,
+            }))
         }
         name if MDBOOKS.contains(&name) => Ok(None),
         name => {

@@ -2,8 +2,7 @@
 
 use story::text::count;
 
-use crate::manifest::read_milestone;
-use crate::model::{CONTRACT_FILE, Exercise, Kind};
+use crate::model::{Exercise, Kind};
 use crate::quiz::{self, Quiz, escape, inline};
 
 const KEEP_WORKING: &str = "Zero-point scenarios are regression tests: they already pass. If your fix breaks one, it earns no points.";
@@ -85,7 +84,7 @@ pub(super) fn node_functions(exercise: &Exercise) -> Option<[&'static str; 6]> {
 
 fn where_to_work(exercise: &Exercise) -> String {
     // Most exercises are ruled out without parsing their manifest again.
-    if exercise.folder.join(CONTRACT_FILE).exists() && read_milestone(exercise).is_some() {
+    if exercise.milestone.is_some() {
         let folder = exercise.code_folder();
         let root = folder.ancestors().nth(3).unwrap_or(&folder);
         let folder = escape(&exercise.relative(root, &folder));

@@ -9,12 +9,12 @@ use formats::order::OrderBy;
 use story::picture::{Caption, Excerpt};
 
 use super::cache::Cache;
-use super::directive::{Any, Directive};
+use super::directive::Directive;
 use super::figure::Figure;
 use super::lessons::Lessons;
 use super::map::{self, Outline};
 use super::on_demand::Part;
-use super::pages::scan;
+use super::pages::{Placed, directives};
 use super::play;
 use super::runs::{Runs, excerpt};
 use super::shelf::{Missing, Shelf};
@@ -24,7 +24,6 @@ use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::Source;
 use crate::model::Edition;
 use crate::quiz::Quiz;
-use crate::recordings::design_run::DesignRun;
 use crate::recordings::read_trace;
 
 /// Expands the pages of one book.
@@ -93,7 +92,6 @@ impl<'c> Expansion<'c> {
         if questions.is_empty() {
             return Ok(text);
         }
-        // A page that has lost its questions may forward the usual heading's anchor to another page.
         Ok(format!("{text}\n\n## Review questions\n\n{questions}"))
     }
 
@@ -102,31 +100,22 @@ impl<'c> Expansion<'c> {
     /// # Errors
     /// All problems with its directives, or with the files that they name.
     pub fn page(&mut self, page: &Source) -> Result<String, Vec<Problem>> {
-        let (found, mut problems) = scan(page);
+        let (found, mut problems) = directives(page);
         let mut text = String::new();
-        // Anchors contain the number, so only released kinds of directive count.
-        let (mut rest, mut number, mut design_number) = (0, 0, 0);
-        for (any, span) in found {
-            let if_empty = warnings::if_empty(&any);
-            let part = match any {
-                Any::Released(mut directive) => {
-                    self.shelf.update(&mut directive);
-                    number += 1;
-                    self.directive(page, &directive, &span, number)
-                }
-                Any::DesignTrace { run, caption } => {
-                    design_number += 1;
-                    self.design_trace(page, &span, run, caption, design_number)
-                }
-                Any::Questions => self.questions(page, &span),
-                Any::Costs { id } => costs::figure(self.root, &self.shelf, &id)
-                    .map_err(|missing| located(page, &span, missing)),
-                Any::Figure { name } => self.figure(page, &span, &name),
-            };
-            match part {
+        let mut rest = 0;
+        let mut ids = RunIds::default();
+        for Placed {
+            mut directive,
+            span,
+        } in found
+        {
+            let id = ids.next(path(page), &directive);
+            self.shelf.update(&mut directive);
+            match self.directive(page, &directive, &span, &id) {
                 Ok(html) => {
                     if html.trim().is_empty() {
-                        self.warnings.add(page, &span, if_empty);
+                        self.warnings
+                            .add(page, &span, warnings::if_empty(&directive));
                     }
                     text.push_str(&page.text[rest..span.start]);
                     text.push_str(&html);
@@ -150,7 +139,7 @@ impl<'c> Expansion<'c> {
         page: &Source,
         directive: &Directive,
         span: &Range<usize>,
-        number: usize,
+        run_id: &str,
     ) -> Result<String, Vec<Problem>> {
         let place = |missing| located(page, span, missing);
         match directive {
@@ -194,16 +183,24 @@ impl<'c> Expansion<'c> {
                 let (links, part) = (lessons.links(quiz, path(page)), lessons.part(quiz, None));
                 Ok(links + &self.runs.quiz(path(page), &part))
             }
+            Directive::Questions => self.questions(page, span),
+            Directive::Figure { name } => self.figure(page, span, name),
+            Directive::Costs { id } => costs::figure(self.root, &self.shelf, id).map_err(place),
             Directive::Trace {
                 run,
                 caption,
                 board,
             } => {
-                let id = format!("{}-{number}", path(page));
                 let Some(board) = board else {
                     let title = &caption.clone().unwrap_or_else(|| run.title());
                     let recording = self.shelf.recording(run).map_err(place)?;
-                    return self.picture(page, span, &recording, &Caption { id: &id, title }, None);
+                    return self.picture(
+                        page,
+                        span,
+                        &recording,
+                        &Caption { id: run_id, title },
+                        None,
+                    );
                 };
                 self.shelf.check(run).map_err(place)?;
                 let recorded = play::recorded(run, Some(board));
@@ -213,7 +210,7 @@ impl<'c> Expansion<'c> {
                     page,
                     span,
                     &recording,
-                    &Caption { id: &id, title },
+                    &Caption { id: run_id, title },
                     Some(board),
                 )?;
                 let plan =
@@ -226,25 +223,6 @@ impl<'c> Expansion<'c> {
                 Ok(self.board_ids.add_to(&html, path(page), run))
             }
         }
-    }
-
-    fn design_trace(
-        &self,
-        page: &Source,
-        span: &Range<usize>,
-        mut run: DesignRun,
-        caption: Option<String>,
-        number: usize,
-    ) -> Result<String, Vec<Problem>> {
-        self.shelf.update_design_run(&mut run);
-        let recording = self.shelf.design_recording(&run);
-        let recording = recording.map_err(|missing| located(page, span, missing))?;
-
-        let caption = Caption {
-            id: &format!("{}-design-{number}", path(page)),
-            title: &caption.unwrap_or_else(|| run.title()),
-        };
-        self.picture(page, span, &recording, &caption, None)
     }
 
     fn figure(
@@ -354,6 +332,29 @@ impl<'c> Expansion<'c> {
                 Err(vec![problem.at(page, span.clone(), "").help(help)])
             }
         }
+    }
+}
+
+/// Numbers the runs on a page. Links to a run, as on an instructor's slides, contain its number, so
+/// another way of counting would silently lead them to another run.
+#[derive(Default)]
+struct RunIds {
+    designs: usize,
+    others: usize,
+}
+
+impl RunIds {
+    /// Counts a directive, and returns the id that it has if it shows a run.
+    fn next(&mut self, path: &str, directive: &Directive) -> String {
+        match directive {
+            Directive::Trace { run, .. } if run.design().is_some() => {
+                self.designs += 1;
+                return format!("{path}-design-{}", self.designs);
+            }
+            Directive::Questions | Directive::Figure { .. } | Directive::Costs { .. } => {}
+            _ => self.others += 1,
+        }
+        format!("{path}-{}", self.others)
     }
 }
 

@@ -23,7 +23,6 @@ use crate::model::{CONTRACT_FILE, Course, Exercise};
 const LESSONS: &str = "**Lesson";
 
 /// A page that helps with a milestone.
-#[non_exhaustive]
 pub struct Guide<'c> {
     /// The page.
     pub page: Entry,
@@ -57,7 +56,6 @@ impl Guide<'_> {
     }
 
     /// The paths of the lessons that it sends readers to when a run breaks. None comes twice.
-    #[doc(hidden)]
     pub fn read_during(&self, root: &Path) -> Vec<String> {
         let Some(page) = page_source::source(root, &self.page.path) else {
             return Vec::new();

@@ -8,7 +8,6 @@ use std::path::Path;
 const DIRECTIVES: [&str; 4] = ["include", "rustdoc_include", "playground", "playpen"];
 
 /// A directive that inserts a file.
-#[non_exhaustive]
 pub struct Include<'t> {
     /// The file, relative to the page's folder.
     pub file: &'t str,

@@ -261,7 +261,3 @@ pub fn included(page: &Source) -> Vec<(&str, Range<usize>)> {
         })
         .collect()
 }
-
-// Released paths.
-#[doc(hidden)]
-pub use super::check::{anchors, check};

@@ -49,7 +49,6 @@ pub mod uses;
 mod warnings;
 
 pub use preprocess::preprocess;
-#[doc(hidden)]
 pub use program::run_preprocessor;
 pub use search::SEARCH_INDEX;
 
@@ -82,7 +81,3 @@ pub fn is_generated(path: impl AsRef<Path>) -> bool {
     ]);
     generated.any(|name| path.as_ref().starts_with(name))
 }
-
-// A released path.
-#[doc(hidden)]
-pub use crate::recordings::reference;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::directive::{self, Any, Directive, OPEN};
+use super::directive::{self, Directive, OPEN};
 use super::figure::FIGURES;
 use super::markdown::paragraphs_and_code;
 use crate::diagnostics::problem::{Code, Problem};
@@ -17,52 +17,30 @@ pub struct Placed {
     pub span: Range<usize>,
 }
 
-/// Every [`Directive`] on a page, and the problems with all invalid directives. Text in code is not a directive.
-pub fn directives(page: &Source) -> (Vec<Placed>, Vec<Problem>) {
-    let (found, problems) = scan(page);
-    let placed = found.into_iter().filter_map(|(any, span)| match any {
-        Any::Released(directive) => Some(Placed {
-            directive: *directive,
-            span,
-        }),
-        _ => None,
-    });
-    (placed.collect(), problems)
-}
-
 /// The position of each `{{#questions}}` on a page.
 pub fn questions(page: &Source) -> Vec<Range<usize>> {
     if !page.text.contains("questions") {
         return Vec::new();
     }
-    let found = scan(page).0.into_iter();
-    found
-        .filter_map(|(any, span)| matches!(any, Any::Questions).then_some(span))
-        .collect()
+    let (mut found, _) = directives(page);
+    found.retain(|placed| placed.directive == Directive::Questions);
+    found.into_iter().map(|placed| placed.span).collect()
 }
 
 /// The folder of each `{{#figure}}` on a page, by its path in the book.
 pub fn figure_folders(page: &Source) -> Vec<String> {
-    let folders = scan(page).0.into_iter().filter_map(|(any, _)| match any {
-        Any::Figure { name } => Some(format!("{FIGURES}/{name}/")),
-        _ => None,
-    });
+    let (found, _) = directives(page);
+    let folders = found
+        .into_iter()
+        .filter_map(|placed| match placed.directive {
+            Directive::Figure { name } => Some(format!("{FIGURES}/{name}/")),
+            _ => None,
+        });
     folders.collect()
 }
 
-/// The exercise and the position of each `{{#costs}}` on a page.
-pub fn costs(page: &Source) -> Vec<(String, Range<usize>)> {
-    let found = scan(page)
-        .0
-        .into_iter()
-        .filter_map(|(any, span)| match any {
-            Any::Costs { id } => Some((id, span)),
-            _ => None,
-        });
-    found.collect()
-}
-
-pub(super) fn scan(page: &Source) -> (Vec<(Any, Range<usize>)>, Vec<Problem>) {
+/// Every directive on a page, and the problems with all invalid ones. Text in code is not a directive.
+pub fn directives(page: &Source) -> (Vec<Placed>, Vec<Problem>) {
     let (mut found, mut problems) = (Vec::new(), Vec::new());
     // Parsing Markdown takes longer than everything else.
     if !page.text.contains(OPEN) {
@@ -83,10 +61,10 @@ pub(super) fn scan(page: &Source) -> (Vec<(Any, Range<usize>)>, Vec<Problem>) {
             .find(|paragraph| paragraph.contains(&start))
             .is_some_and(|paragraph| only_directives(&page.text[paragraph.clone()]));
         rest = span.end.max(rest);
-        match directive::parse_any(&page.text[span.clone()]) {
+        match directive::parse(&page.text[span.clone()]) {
             // Directives of mdBook can be anywhere.
             Ok(None) => {}
-            Ok(Some(any)) if alone && in_paragraph => found.push((any, span)),
+            Ok(Some(directive)) if alone && in_paragraph => found.push(Placed { directive, span }),
             Ok(_) => {
                 let problem = Problem::new(
                     Code::Directive,
@@ -128,7 +106,3 @@ pub(super) fn lines(mut paragraph: &str) -> impl Iterator<Item = &str> {
 fn only_directives(paragraph: &str) -> bool {
     lines(paragraph).all(|line| line.starts_with(OPEN) && line.ends_with("}}"))
 }
-
-// A released path.
-#[doc(hidden)]
-pub use super::links::included;

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::links::{self, SUMMARY};
-#[doc(hidden)]
 pub use super::private_marks::MARK;
 use super::private_marks::marks;
 use super::site::INSTRUCTOR_PAGES;
@@ -12,12 +11,10 @@ use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::Source;
 
 /// The pages that stand for their folder.
-#[doc(hidden)]
 pub const FOLDER_PAGES: [&str; 2] = ["index.md", "README.md"];
 
 /// What is private, by paths in the book.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Private {
     /// The private pages.
     pub pages: BTreeSet<String>,

@@ -20,7 +20,6 @@ use crate::model::{Course, Exercise};
 
 /// A rule or an invariant, and where a guide states it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rule {
     /// Its words, as a sentence.
     pub text: String,
@@ -40,7 +39,6 @@ pub struct Rule {
 
 /// The part of a page below a heading of level two.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Section {
     /// The text of the heading.
     pub title: String,

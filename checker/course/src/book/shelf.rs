@@ -11,7 +11,6 @@ use crate::diagnostics::source::Source;
 use crate::manifest::read::{chapter_of, subfolders};
 use crate::model::{Chapter, Edition, Exercise};
 use crate::quiz::{self, Quiz, hunt};
-use crate::recordings::design_run::DesignRun;
 use crate::recordings::reference::{Reference, TRACE_LIMIT};
 
 /// The files of a course, for one pass over its pages: it reads each manifest only once.
@@ -118,39 +117,21 @@ impl<'c> Shelf<'c> {
         self.recorded(reference, &reference.file())
     }
 
-    /// Like [`Shelf::update`], for the run of a design.
-    pub(super) fn update_design_run(&self, run: &mut DesignRun) {
-        if let Ok(exercise) = self.exercise(&run.reference.exercise) {
-            run.reference.scenario = exercise.current_name(&run.reference.scenario);
-        }
-    }
-
-    /// Like [`Shelf::recording`], for the run of a design.
-    pub(super) fn design_recording(&self, run: &DesignRun) -> Result<Source, Missing> {
-        self.check(&run.reference)?;
-        self.check_design(run).map_err(Missing::Here)?;
-        self.recorded(&run.reference, &run.file())
-    }
-
-    /// Checks that the design of a run exists. [`Shelf::check`] checks the rest of it.
-    ///
-    /// # Errors
-    /// If the exercise has no such design.
-    pub fn check_design(&self, run: &DesignRun) -> Result<(), Problem> {
+    /// Checks that the design of a run exists, if it names one.
+    fn check_design(&self, reference: &Reference) -> Result<(), Missing> {
         // The students' edition has recordings, but no designs.
-        let (Edition::Authors, Ok(exercise)) =
-            (self.edition(), self.exercise(&run.reference.exercise))
-        else {
-            return Ok(());
-        };
-
-        let files = exercise.other_designs();
-        let known = Vec::from_iter(files.iter().filter_map(|file| file.file_stem()?.to_str()));
-        if known.contains(&run.design.as_str()) {
-            return Ok(());
+        if let Some(design) = reference.design()
+            && self.edition() == Edition::Authors
+            && let Ok(exercise) = self.exercise(&reference.exercise)
+        {
+            let files = exercise.other_designs();
+            let known = Vec::from_iter(files.iter().filter_map(|file| file.file_stem()?.to_str()));
+            if !known.contains(&design) {
+                let message = format!("`{}` has no design `{design}`", exercise.id);
+                return Err(dangling(message, design, "`right/` contains", &known));
+            }
         }
-        let message = format!("`{}` has no design `{}`", exercise.id, run.design);
-        Err(unknown(message, &run.design, "`right/` contains", &known))
+        Ok(())
     }
 
     /// A file that `record` writes for a run.
@@ -166,8 +147,8 @@ impl<'c> Shelf<'c> {
         }
     }
 
-    /// Checks that the exercise, the scenario and the wrong implementation exist. Does not check the scenario if the
-    /// exercise is malformed.
+    /// Checks that the exercise, the scenario and the implementation exist. Does not check the
+    /// scenario if the exercise is malformed.
     ///
     /// # Errors
     /// If the reference names something that does not exist.
@@ -210,7 +191,7 @@ impl<'c> Shelf<'c> {
                 return Err(dangling(message, slug, "the folder contains", &known));
             }
         }
-        Ok(())
+        self.check_design(reference)
     }
 
     fn edition(&self) -> Edition {
@@ -233,15 +214,11 @@ impl<'c> Shelf<'c> {
 }
 
 fn dangling(message: String, name: &str, there_are: &str, known: &[&str]) -> Missing {
-    Missing::Here(unknown(message, name, there_are, known))
-}
-
-fn unknown(message: String, name: &str, there_are: &str, known: &[&str]) -> Problem {
     let advice = did_you_mean(name, known.iter().copied()).unwrap_or_else(|| match known {
         [] => "there are none yet".to_owned(),
         known => format!("{there_are}: {}", known.join(", ")),
     });
-    Problem::new(Code::DanglingId, message).help(advice)
+    Missing::Here(Problem::new(Code::DanglingId, message).help(advice))
 }
 
 /// The names of the patches in a folder, without their extension, sorted.

@@ -8,7 +8,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 use story::picture::Excerpt;
 use story::text::count;
 
-use super::directive::{self, Any, Directive, OPEN};
+use super::directive::{self, Directive, OPEN};
 use super::exercise::node_functions;
 use super::figure::Figure;
 use super::html::{self, has_class, tags};
@@ -309,31 +309,10 @@ fn table(rows: &[Vec<&str>]) -> String {
 }
 
 fn expand(root: &Path, shelf: &Shelf<'_>, page: &Path, line: &str) -> String {
-    let expanded = directive::parse_any(line.trim())
+    let expanded = directive::parse(line.trim())
         .ok()
         .flatten()
-        .and_then(|any| {
-            let mut directive = match any {
-                Any::Released(directive) => *directive,
-                Any::Costs { id } => {
-                    return Some(format!(
-                        "To compare the costs of designs, run `cargo checker debrief {id} --costs`."
-                    ));
-                }
-                Any::DesignTrace { mut run, caption } => {
-                    shelf.update_design_run(&mut run);
-                    let recording = shelf.design_recording(&run).ok()?;
-                    return recorded_run(&recording, line, &caption.unwrap_or_else(|| run.title()));
-                }
-                Any::Figure { name } => return Some(Figure::read(root, &name).ok()?.markdown()),
-                Any::Questions => {
-                    // Searching every quiz for the page would make the reader wait.
-                    let chapter = page.iter().next().unwrap_or_default().display();
-                    return Some(format!(
-                        "To answer this chapter's questions, run `cargo checker quiz {chapter}`."
-                    ));
-                }
-            };
+        .and_then(|mut directive| {
             shelf.update(&mut directive);
             match directive {
                 Directive::Exercise { id } => {
@@ -352,6 +331,17 @@ fn expand(root: &Path, shelf: &Shelf<'_>, page: &Path, line: &str) -> String {
                 }
                 Directive::Quiz { chapter } => Some(format!(
                     "To take the quiz, run `cargo checker quiz {chapter}`."
+                )),
+                Directive::Questions => {
+                    // Searching every quiz for the page would make the reader wait.
+                    let chapter = page.iter().next().unwrap_or_default().display();
+                    Some(format!(
+                        "To answer this chapter's questions, run `cargo checker quiz {chapter}`."
+                    ))
+                }
+                Directive::Figure { name } => Some(Figure::read(root, &name).ok()?.markdown()),
+                Directive::Costs { id } => Some(format!(
+                    "To compare the costs of designs, run `cargo checker debrief {id} --costs`."
                 )),
                 // Its recorded run would solve the task.
                 Directive::Trace {

@@ -2,15 +2,14 @@
 
 use std::ops::Range;
 
-use super::directive::{Any, Directive};
+use super::directive::Directive;
 use super::links::{PAGES, read_pages};
-use super::pages::{directives, scan};
-use super::shelf::{Shelf, rename_scenarios};
+use super::pages::directives;
+use super::shelf::rename_scenarios;
 use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::model::Course;
 use crate::quiz;
-use crate::recordings::design_run::DesignRun;
 
 /// A place that shows something.
 #[derive(Clone, Debug)]
@@ -67,37 +66,4 @@ pub fn uses(course: &Course) -> (Vec<Use>, Vec<Problem>) {
         rename_scenarios(&mut used.directive, &current_name);
     }
     (uses, problems)
-}
-
-/// A place that shows the run of a design.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct DesignUse {
-    /// The run.
-    pub run: DesignRun,
-    /// The page.
-    pub source: Source,
-    /// The position on that page, in bytes.
-    pub span: Range<usize>,
-}
-
-/// All such places. [`uses`] reports the problems that may hide others.
-pub fn design_uses(course: &Course) -> Vec<DesignUse> {
-    let shelf = Shelf::new(&course.root);
-    let pages = read_pages(&course.root, &mut Vec::new());
-
-    let mut uses = Vec::new();
-    for page in pages.values().filter(|page| page.text.contains("design=")) {
-        for (any, span) in scan(page).0 {
-            if let Any::DesignTrace { mut run, .. } = any {
-                shelf.update_design_run(&mut run);
-                uses.push(DesignUse {
-                    run,
-                    source: page.clone(),
-                    span,
-                });
-            }
-        }
-    }
-    uses
 }

@@ -1,12 +1,12 @@
 //! Directives whose result is empty or ambiguous.
 //!
-//! Earlier releases built such pages, so they stop neither a build nor `verify` without `--strict`.
+//! The rest of such a page is still useful, so they stop neither a build nor `verify` without `--strict`.
 
 use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
-use super::directive::{Any, Directive};
+use super::directive::Directive;
 use super::includes;
 use crate::diagnostics::source::Source;
 
@@ -41,13 +41,13 @@ impl Warnings {
 }
 
 /// What to say if this directive turns out to be empty.
-pub(super) fn if_empty(directive: &Any) -> &'static str {
+pub(super) fn if_empty(directive: &Directive) -> &'static str {
     match directive {
-        Any::Questions => {
+        Directive::Questions => {
             "shows no questions. Write it only once per page, and name this page as the `lesson` \
              of a question, or remove it."
         }
-        Any::Released(released) if matches!(**released, Directive::Api { .. }) => {
+        Directive::Api { .. } => {
             "shows nothing, because that module has no public functions. Name another module."
         }
         _ => "shows nothing. Remove it.",

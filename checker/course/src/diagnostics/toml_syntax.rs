@@ -10,7 +10,6 @@ use super::source::Source;
 
 impl Problem {
     /// The problem for a TOML parser's error, with this `message` and `span`.
-    #[doc(hidden)]
     pub fn toml_syntax(source: &Source, message: &str, span: Option<Range<usize>>) -> Problem {
         let span = span.unwrap_or(0..0);
         let line = source.line_span(source.position(span.start).0);

@@ -85,7 +85,6 @@ pub(super) static WHAT_IF: Form = Form {
 
 /// What a reader can try after a pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Experiments {
     /// The comparison of costs.
     pub costs: Option<Costs>,
@@ -107,7 +106,6 @@ impl Experiments {
 
 /// A comparison of costs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Costs {
     /// What is measured.
     pub workload: String,
@@ -135,7 +133,6 @@ impl Costs {
 
 /// An assumption to break.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct WhatIf {
     /// The name of its test.
     pub test: String,
@@ -164,10 +161,10 @@ pub(super) fn read(top: &Table) -> Experiments {
     let (costs, costs_span) = top
         .table("costs", "[costs]", Keys::Of(&COSTS), costs)
         .unzip();
-    let costs_start = costs_span.map_or(usize::MAX, |span| span.start);
+    let precedes_costs = |start| costs_span.as_ref().is_none_or(|costs| start < costs.start);
     Experiments {
         costs,
-        begins_with_what_if: what_ifs.iter().any(|(_, span)| span.start < costs_start),
+        begins_with_what_if: what_ifs.iter().any(|(_, span)| precedes_costs(span.start)),
         what_ifs: what_ifs.into_iter().map(|(it, _)| it).collect(),
     }
 }

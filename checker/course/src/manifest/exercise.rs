@@ -9,7 +9,7 @@ use super::failure_hints::{self, FAILURE, FailureHint};
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
 use super::milestone::{self, MILESTONE, Milestone};
-use super::stages::{self, STAGES, Stages};
+use super::stages::{self, STAGES};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
@@ -163,6 +163,8 @@ static HINT: Form = Form {
 pub struct ExerciseManifest {
     /// Its title.
     pub title: String,
+    /// Its earlier titles.
+    pub former_titles: Vec<String>,
     /// What the learner builds, in one sentence.
     pub summary: String,
     /// The kind of exercise.
@@ -173,12 +175,18 @@ pub struct ExerciseManifest {
     pub continues: Option<At<String>>,
     /// Its page, relative to `book/src`.
     pub page: Option<PathBuf>,
+    /// Its place in a project, with the place where the project is named.
+    pub milestone: Option<At<Milestone>>,
     /// The scenarios, each with the place where its test is named.
     pub scenarios: Vec<At<Scenario>>,
+    /// Hints for specific broken promises and kinds of failure.
+    pub failure_hints: Vec<FailureHint>,
     /// Mistakes that have their own hints.
     pub mistakes: Vec<Mistake>,
     /// The ladder of hints.
     pub hints: Vec<String>,
+    /// What a reader can try after a pass.
+    pub experiments: Experiments,
 }
 
 /// Reads `exercise.toml`.
@@ -186,22 +194,6 @@ pub struct ExerciseManifest {
 /// # Errors
 /// All problems that can be found without reading other files.
 pub fn parse(source: &Source) -> Result<ExerciseManifest, Vec<Problem>> {
-    parse_with_extras(source).map(|(manifest, _)| manifest)
-}
-
-/// What the released types of an exercise have no fields for.
-#[derive(Default)]
-pub(super) struct Extras {
-    pub former_titles: Vec<String>,
-    pub milestone: Option<At<Milestone>>,
-    pub stages: Stages,
-    pub failures: Vec<FailureHint>,
-    pub experiments: Experiments,
-}
-
-pub(super) fn parse_with_extras(
-    source: &Source,
-) -> Result<(ExerciseManifest, Extras), Vec<Problem>> {
     Reader::parse(source, Keys::Of(&EXERCISE), |top| {
         let title = top.text("title");
         let former_titles = top.optional_texts("former-titles").into_iter();
@@ -218,8 +210,7 @@ pub(super) fn parse_with_extras(
             let stage = table.optional_number("stage", STAGES);
             Some((scenario(table)?, stage))
         });
-        let stages = stages::validate(top, &scenarios);
-        let scenarios = Vec::from_iter(scenarios.into_iter().map(|(scenario, _)| scenario));
+        let scenarios = stages::assign(top, scenarios);
         if !top.has("scenario") {
             let problem = Problem::new(Code::MissingKey, "the exercise has no scenarios");
             let advice = "add a [[scenario]] with `test`, `title`, `points` and `hint`";
@@ -237,7 +228,7 @@ pub(super) fn parse_with_extras(
             .map(|(mistake, span)| (mistake.id.as_str(), span));
         let message = |id: &str| format!("a second mistake has the id `{id}`");
         check_unique(top, ids, message, "remove or rename one of them");
-        let failures = top.tables(
+        let failure_hints = top.tables(
             "failure",
             "[[failure]]",
             Keys::Of(&FAILURE),
@@ -245,7 +236,7 @@ pub(super) fn parse_with_extras(
         );
         let hints = hints(top);
         let experiments = debrief::read(top);
-        let manifest = ExerciseManifest {
+        Some(ExerciseManifest {
             title: title?.0,
             summary: summary?.0,
             kind: kind?,
@@ -255,17 +246,11 @@ pub(super) fn parse_with_extras(
             scenarios,
             mistakes: mistakes.into_iter().map(|(mistake, _)| mistake).collect(),
             hints: hints?,
-        };
-        Some((
-            manifest,
-            Extras {
-                former_titles,
-                milestone,
-                stages,
-                failures,
-                experiments,
-            },
-        ))
+            former_titles,
+            milestone,
+            failure_hints,
+            experiments,
+        })
     })
 }
 
@@ -355,6 +340,7 @@ fn scenario(table: &Table) -> Option<At<Scenario>> {
             test,
             formerly,
             title: title?.0,
+            stage: None,
             points,
             hint: hint?.0,
         },

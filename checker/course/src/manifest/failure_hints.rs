@@ -54,7 +54,6 @@ pub(super) static FAILURE: Form = Form {
 
 /// A hint for every failure of some promises and kinds.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FailureHint {
     /// The promises that it is for; empty for all.
     pub promises: Vec<String>,

@@ -21,7 +21,6 @@ pub(super) static MILESTONE: Form = Form {
 
 /// An exercise's place in a project.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Milestone {
     /// The id of the project's first milestone, which can be this one.
     pub project: String,

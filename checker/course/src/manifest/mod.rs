@@ -25,8 +25,4 @@ pub use course::{
 };
 pub use failure_hints::FailureHint;
 pub use milestone::Milestone;
-pub use read::{
-    read_experiments, read_failure_hints, read_former_titles, read_milestone, read_patience,
-    read_stages,
-};
-pub use stages::Stages;
+pub use read::read_patience;

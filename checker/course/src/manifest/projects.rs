@@ -5,7 +5,6 @@ use std::ops::Range;
 use super::exercise::ExerciseManifest;
 use super::milestone::Milestone;
 use super::root::COURSE_FILE;
-use super::table::At;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
 use crate::diagnostics::source::Source;
 use crate::model::Kind;
@@ -14,12 +13,11 @@ use crate::model::Kind;
 pub(super) struct Parsed {
     pub source: Source,
     pub manifest: ExerciseManifest,
-    pub milestone: Option<At<Milestone>>,
 }
 
 impl Parsed {
     pub fn project(&self) -> Option<&str> {
-        let (milestone, _) = self.milestone.as_ref()?;
+        let (milestone, _) = self.manifest.milestone.as_ref()?;
         Some(&milestone.project)
     }
 
@@ -51,7 +49,7 @@ fn find<'l>(listed: &[Listed<'l>], id: &str) -> Option<Listed<'l>> {
 }
 
 fn wrong_kind(parsed: &Parsed) -> Option<Problem> {
-    let (_, span) = parsed.milestone.as_ref()?;
+    let (_, span) = parsed.manifest.milestone.as_ref()?;
     (parsed.manifest.kind != Kind::Node).then(|| {
         let message = "only an exercise of kind `node` can be a milestone".to_owned();
         let problem = parsed.problem(Code::BadValue, span, message);
@@ -60,7 +58,7 @@ fn wrong_kind(parsed: &Parsed) -> Option<Problem> {
 }
 
 fn wrong_project(id: &str, parsed: &Parsed, earlier: &[Listed], all: &[Listed]) -> Option<Problem> {
-    let (Milestone { project, .. }, span) = parsed.milestone.as_ref()?;
+    let (Milestone { project, .. }, span) = parsed.manifest.milestone.as_ref()?;
 
     let Some((_, first)) = find(all, project) else {
         let candidates = earlier.iter().map(|(id, _)| *id).chain([id]);
@@ -87,7 +85,7 @@ fn wrong_project(id: &str, parsed: &Parsed, earlier: &[Listed], all: &[Listed]) 
 }
 
 fn broken_chain(parsed: &Parsed, earlier: &[Listed]) -> Option<Problem> {
-    let (Milestone { project, .. }, project_span) = parsed.milestone.as_ref()?;
+    let (Milestone { project, .. }, project_span) = parsed.manifest.milestone.as_ref()?;
     // A malformed manifest may be that of the previous milestone.
     let may_belong = |(_, other): &&Listed| other.is_none_or(|it| it.project() == Some(project));
     let (previous, Some(_)) = earlier.iter().rfind(may_belong)? else {

@@ -8,12 +8,9 @@ use std::time::Duration;
 use formats::order::OrderBy;
 
 use super::course::{self, ChapterManifest, CourseManifest};
-use super::exercise::{self, ExerciseManifest, Extras};
-use super::failure_hints::FailureHint;
-use super::milestone::Milestone;
+use super::exercise::{self, ExerciseManifest};
 use super::projects::{self, Parsed};
 use super::root::COURSE_FILE;
-use super::stages::Stages;
 use super::table::At;
 use crate::diagnostics::problem::{Code, Problem, closest, did_you_mean};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
@@ -69,41 +66,6 @@ pub fn read_exercise(root: &Path, chapter: &str, id: &str) -> Result<Exercise, V
     Ok(exercise(root, chapter, id, exercise::parse(&source)?))
 }
 
-/// Reads the stages of an exercise. If its manifest has become unreadable since the course was read, titles alone count.
-pub fn read_stages(exercise: &Exercise) -> Stages {
-    read_extras(exercise).stages
-}
-
-/// Reads an exercise's hints by promise and kind. There are none if its manifest has become unreadable.
-pub fn read_failure_hints(exercise: &Exercise) -> Vec<FailureHint> {
-    read_extras(exercise).failures
-}
-
-/// Reads what a reader can try after a pass. There is nothing if the manifest has become unreadable.
-pub fn read_experiments(exercise: &Exercise) -> super::debrief::Experiments {
-    read_extras(exercise).experiments
-}
-
-/// Reads the earlier titles of an exercise. There are none if its manifest has become unreadable.
-pub fn read_former_titles(exercise: &Exercise) -> Vec<String> {
-    read_extras(exercise).former_titles
-}
-
-/// Reads an exercise's place in a project. It has none if its manifest has become unreadable.
-pub fn read_milestone(exercise: &Exercise) -> Option<Milestone> {
-    let (milestone, _) = read_extras(exercise).milestone?;
-    Some(milestone)
-}
-
-fn read_extras(exercise: &Exercise) -> Extras {
-    let name = "exercise.toml";
-    let source = Source::read(&exercise.folder.join(name), name, TEXT_LIMIT);
-    match source.as_ref().map(exercise::parse_with_extras) {
-        Ok(Ok((_, extras))) => extras,
-        _ => Extras::default(),
-    }
-}
-
 /// The chapter whose folder contains the exercise with this id.
 pub(crate) fn chapter_of(root: &Path, id: &str) -> Option<String> {
     let exercises = root.join("exercises");
@@ -126,7 +88,6 @@ pub fn edition(root: &Path) -> Edition {
 }
 
 /// The value of `patience-seconds` for the course in `root`, unless its manifest cannot be read.
-#[doc(hidden)]
 pub fn read_patience(root: &Path) -> Option<Duration> {
     let (_, manifest) = read_manifest(root, &mut Vec::new())?;
     Some(manifest.grading.patience)
@@ -214,7 +175,7 @@ fn read_exercises(
             continue;
         };
 
-        if parsed.milestone.is_some()
+        if parsed.manifest.milestone.is_some()
             && let Err(mut problem) = read(CONTRACT_FILE)
         {
             if problem.code == Code::FileMissing {
@@ -233,12 +194,8 @@ fn read_exercises(
 }
 
 fn parse(source: Source, problems: &mut Vec<Problem>) -> Option<Parsed> {
-    match exercise::parse_with_extras(&source) {
-        Ok((manifest, Extras { milestone, .. })) => Some(Parsed {
-            source,
-            manifest,
-            milestone,
-        }),
+    match exercise::parse(&source) {
+        Ok(manifest) => Some(Parsed { source, manifest }),
         Err(found) => {
             problems.extend(found);
             None
@@ -485,18 +442,22 @@ fn exercise(root: &Path, chapter: &str, id: &str, manifest: ExerciseManifest) ->
         id: id.to_owned(),
         chapter: chapter.to_owned(),
         title: manifest.title,
+        former_titles: manifest.former_titles,
         summary: manifest.summary,
         kind: manifest.kind,
         minutes: manifest.minutes,
         continues: manifest.continues.map(|(id, _)| id),
         page: manifest.page,
+        milestone: manifest.milestone.map(|(milestone, _)| milestone),
         scenarios: manifest
             .scenarios
             .into_iter()
             .map(|(scenario, _)| scenario)
             .collect(),
+        failure_hints: manifest.failure_hints,
         mistakes: manifest.mistakes,
         hints: manifest.hints,
+        experiments: manifest.experiments,
     }
 }
 

@@ -1,6 +1,6 @@
-//! `releases.toml`: the names that each release offered, so that a prefix keeps its meaning when names are added.
+//! `releases.toml`: the exercises of each release, by which `update` tells ours from an instructor's.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::course::check_format;
@@ -13,42 +13,24 @@ pub const FILE: &str = "releases.toml";
 
 const FORMAT: u64 = 1;
 
-/// The names of one release.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Release {
-    /// The ids of its chapters.
-    pub chapters: Vec<String>,
-    /// The names of its scenarios, by the id of the exercise.
-    pub exercises: BTreeMap<String, Vec<String>>,
-}
-
-/// The releases, oldest first; none if the course has no such file.
+/// The ids of the exercises of all releases; none if the course has no such file.
 ///
 /// # Errors
 /// All problems of the file.
-pub fn read(root: &Path) -> Result<Vec<Release>, Vec<Problem>> {
+pub fn exercises(root: &Path) -> Result<BTreeSet<String>, Vec<Problem>> {
     let path = root.join(FILE);
     if !path.exists() {
-        return Ok(Vec::new());
+        return Ok(BTreeSet::new());
     }
     let source = Source::read(&path, FILE, TEXT_LIMIT).map_err(|problem| vec![problem])?;
     Reader::parse(&source, Keys::Any, |top| {
         check_format(top, FORMAT, "list of releases")?;
-        Some(top.tables("release", "[[release]]", Keys::Any, release))
+        let releases = top.tables("release", "[[release]]", Keys::Any, exercises_of);
+        Some(releases.into_iter().flatten().collect())
     })
 }
 
-fn release(table: &Table) -> Option<Release> {
-    let exercises = table.tables("exercises", "[[exercises]]", Keys::Any, |exercise| {
-        Some((exercise.text("id")?.0, names(exercise, "scenarios")?))
-    });
-    Some(Release {
-        chapters: names(table, "chapters")?,
-        exercises: exercises.into_iter().collect(),
-    })
-}
-
-fn names(table: &Table, key: &str) -> Option<Vec<String>> {
-    let names = table.texts(key)?.into_iter();
-    Some(names.map(|(name, _)| name).collect())
+fn exercises_of(release: &Table) -> Option<Vec<String>> {
+    let id = |exercise: &Table| Some(exercise.text("id")?.0);
+    Some(release.tables("exercises", "[[exercises]]", Keys::Any, id))
 }

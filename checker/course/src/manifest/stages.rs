@@ -1,4 +1,4 @@
-//! The stages in which an exercise is solved. They are not a field of [`Scenario`], because that would break its literals.
+//! The stages in which an exercise is solved.
 
 use std::ops::RangeInclusive;
 
@@ -8,58 +8,46 @@ use crate::model::Scenario;
 
 pub(super) const STAGES: RangeInclusive<u64> = 1..=100;
 
-/// The stages of an exercise's scenarios. By default, titles alone count.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Stages {
-    by_test: Vec<(String, u64)>,
-}
-
-impl Stages {
-    /// The stage of a scenario: its key `stage`, or else the number in a title like `stage 2: …`.
-    pub fn of(&self, test: &str, title: &str) -> Option<u64> {
-        match self.by_test.iter().find(|(known, _)| known == test) {
-            Some((_, stage)) => Some(*stage),
-            None => stage_in_title(title),
-        }
-    }
-}
-
 fn stage_in_title(title: &str) -> Option<u64> {
     let (number, _) = title.strip_prefix("stage ")?.split_once(':')?;
     number.parse().ok()
 }
 
-/// Collects the key `stage` of each scenario, and reports those that are missing or contradict a title.
-pub(super) fn validate(top: &Table, scenarios: &[(At<Scenario>, Option<At<u64>>)]) -> Stages {
+/// Gives each scenario its stage: its key `stage`, or else the number in a title like `stage 2: …`.
+/// Reports stages that are missing or contradict a title.
+pub(super) fn assign(
+    top: &Table,
+    scenarios: Vec<(At<Scenario>, Option<At<u64>>)>,
+) -> Vec<At<Scenario>> {
     // An invalid stage has been reported already, and would look like a missing one.
-    let is_required = !top.has_problems() && scenarios.iter().any(|(_, stage)| stage.is_some());
-    let mut by_test = Vec::new();
-    for ((scenario, test_span), stage) in scenarios {
-        match (stage, stage_in_title(&scenario.title)) {
-            (Some((stage, span)), Some(in_title)) if *stage != in_title => {
+    let is_required = !top.has_problems() && scenarios.iter().any(|(_, key)| key.is_some());
+
+    let mut staged = Vec::new();
+    for ((mut scenario, test_span), key) in scenarios {
+        match (key, stage_in_title(&scenario.title)) {
+            (Some((stage, span)), Some(in_title)) if stage != in_title => {
                 let message = format!("`stage` is {stage}, but the title says stage {in_title}");
                 let problem = Problem::new(Code::BadValue, message).help("change one of them");
-                top.report(problem.at(top.source(), span.clone(), ""));
+                top.report(problem.at(top.source(), span, ""));
             }
-            (Some((stage, _)), _) => by_test.push((scenario.test.clone(), *stage)),
+            (Some((stage, _)), _) | (None, Some(stage)) => scenario.stage = Some(stage),
             (None, None) if is_required => {
                 let message = "this scenario has no `stage`, but others do";
                 let advice = "add a line like `stage = 1`, or remove `stage` from all scenarios";
                 let problem = Problem::new(Code::MissingKey, message).help(advice);
                 top.report(problem.at(top.source(), test_span.clone(), ""));
             }
-            (None, _) => {}
+            (None, None) => {}
         }
+        staged.push((scenario, test_span));
     }
-    Stages { by_test }
+    staged
 }
 
 #[cfg(test)]
 mod tests {
     use std::fs;
 
-    use crate::manifest::read_stages;
     use crate::read_exercise;
 
     /// The stages of scenarios that each have this title and this extra line, or the messages of all problems.
@@ -76,8 +64,7 @@ mod tests {
         fs::write(folder.join("exercise.toml"), text).unwrap();
         let exercise = read_exercise(root.path(), "a", "b")
             .map_err(|problems| Vec::from_iter(problems.into_iter().map(|it| it.message)))?;
-        let (stages, scenarios) = (read_stages(&exercise), exercise.scenarios.iter());
-        Ok(scenarios.map(|it| stages.of(&it.test, &it.title)).collect())
+        Ok(exercise.scenarios.iter().map(|it| it.stage).collect())
     }
 
     #[test]

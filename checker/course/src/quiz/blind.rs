@@ -22,7 +22,6 @@ const ABSOLUTES: &str = "always never nothing none only all every must cannot";
 
 /// What the strategies score on the questions that have exactly one right choice.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Scores {
     /// The number of such questions.
     pub questions: usize,

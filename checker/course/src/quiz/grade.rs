@@ -113,7 +113,6 @@ fn accepted(choices: &Choices) -> String {
 
 /// Why a written answer gets no verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Doubt {
     /// It can be read in several ways. The sentence says what to type.
     Ambiguous(String),

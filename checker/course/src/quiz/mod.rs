@@ -28,7 +28,6 @@ pub use load::{Loaded, load, of_chapter};
 pub use model::{Question, Quiz};
 pub use read::parse;
 pub(crate) use read::{LessonKeys, parse_with_lessons};
-#[doc(hidden)]
 pub use unsupported::unsupported_markup;
 
 /// A text as inline HTML for a Markdown page.
@@ -37,7 +36,3 @@ pub fn inline(markdown: &str) -> String {
 }
 
 pub use markup::escape;
-
-// A released path.
-#[doc(hidden)]
-pub use crate::recordings::read_trace;

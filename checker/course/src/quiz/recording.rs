@@ -3,9 +3,13 @@
 use super::model::Recording;
 use crate::recordings::reference::Reference;
 
-/// The recording that `name` refers to; `None` if the name is invalid.
+/// The recording that `name` refers to; `None` if the name is invalid, or names a design.
 pub fn recording(name: &str) -> Option<Recording> {
     let reference = Reference::parse(name).ok()?;
+    if reference.design().is_some() {
+        return None;
+    }
+
     Some(Recording {
         name: name.to_owned(),
         file: reference.file(),

@@ -1,6 +1,6 @@
 //! Finds Markdown that [`markdown`](super::markdown) would garble, for `quiz --lint`.
 //!
-//! Loading a quiz does not check this, because earlier releases asked such questions.
+//! Loading a quiz does not check this, because such a question can still be asked.
 
 use std::ops::Range;
 use std::path::Path;

@@ -32,7 +32,6 @@ pub struct Comparison {
 
 /// The results of one design.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Design {
     /// `solution`, or the name of its file in `right/`.
     pub name: String,

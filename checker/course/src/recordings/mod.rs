@@ -1,7 +1,6 @@
 //! Reads the files that runs leave behind: plans, records and traces.
 
 pub mod debrief;
-pub mod design_run;
 pub mod plan;
 pub mod record;
 pub mod reference;

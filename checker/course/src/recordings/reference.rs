@@ -37,6 +37,13 @@ pub enum Run {
         /// The name of the wrong implementation's patch.
         slug: String,
     },
+    /// A run of a correct design other than the solution.
+    Design {
+        /// The name of its file, without `right/` and `.rs`.
+        name: String,
+        /// The seed. Default: 1.
+        seed: Option<u64>,
+    },
 }
 
 /// A word of a directive and its position.
@@ -56,7 +63,7 @@ pub struct DirectiveError {
 /// The form of a reference.
 pub const FORM: &str = "write `exercise/scenario`, then optionally `wrong=slug` or `plan=slug`, then optionally `seed=N`";
 
-const KEYS: [&str; 4] = ["right", "wrong=", "plan=", "seed="];
+const KEYS: [&str; 5] = ["right", "wrong=", "plan=", "design=", "seed="];
 
 impl Reference {
     /// Parses a reference such as `primary-backup/late_copies wrong=never-syncs`.
@@ -64,21 +71,22 @@ impl Reference {
     /// # Errors
     /// The first word that is wrong.
     pub fn parse(text: &str) -> Result<Reference, DirectiveError> {
-        Reference::of_words(&words(text), text.len())
+        Reference::of_words(&words(text), text.len(), FORM)
     }
 
-    /// Parses a reference from the words of a text that ends at `end`.
+    /// Parses a reference from the words of a text that ends at `end`. `form` is the advice for
+    /// words that make no sense.
     ///
     /// # Errors
     /// The first word that is wrong.
-    pub fn of_words(words: &[Word], end: usize) -> Result<Reference, DirectiveError> {
+    pub fn of_words(words: &[Word], end: usize, form: &str) -> Result<Reference, DirectiveError> {
         let error = |span: &Range<usize>, message: &str, help: &str| DirectiveError {
             span: span.clone(),
             message: message.to_owned(),
             help: help.to_owned(),
         };
         let Some(((first, span), rest)) = words.split_first() else {
-            return Err(error(&(end..end), "this does not name a run", FORM));
+            return Err(error(&(end..end), "this does not name a run", form));
         };
         let named = first
             .split_once('/')
@@ -87,7 +95,7 @@ impl Reference {
             return Err(error(
                 span,
                 "this does not name an exercise and a scenario",
-                FORM,
+                form,
             ));
         };
         let (mut whose, mut seed): (Option<Run>, Option<u64>) = (None, None);
@@ -95,13 +103,19 @@ impl Reference {
             let (key, value) = word.split_once('=').unwrap_or((word, ""));
             let slug = is_kebab_case(value).then(|| value.to_owned());
             match (key, slug) {
-                ("right" | "wrong" | "plan", _) if whose.is_some() => {
-                    let message = "a run can have only one of `right`, `wrong=…` and `plan=…`";
+                ("right" | "wrong" | "plan" | "design", _) if whose.is_some() => {
+                    let message =
+                        "a run can have only one of `right`, `wrong=…`, `plan=…` and `design=…`";
                     return Err(error(span, message, "remove one"));
                 }
                 ("right", _) if *word == "right" => whose = Some(Run::Right { seed: None }),
                 ("wrong", Some(slug)) => whose = Some(Run::Wrong { slug, seed: None }),
                 ("plan", Some(slug)) => whose = Some(Run::RightUnder { slug }),
+                ("design", Some(name)) => whose = Some(Run::Design { name, seed: None }),
+                ("design", None) => {
+                    let help = "write `design=` and the name of a file in `right/`, without `.rs`";
+                    return Err(error(span, "this does not name a design", help));
+                }
                 ("wrong" | "plan", None) => {
                     let help = format!("write `{key}=` and the name of a patch, without `.patch`");
                     return Err(error(
@@ -125,7 +139,7 @@ impl Reference {
                 },
                 _ => {
                     let help = did_you_mean(word.split_inclusive('=').next().unwrap_or(word), KEYS)
-                        .unwrap_or_else(|| FORM.to_owned());
+                        .unwrap_or_else(|| form.to_owned());
                     return Err(error(span, "this has no meaning here", &help));
                 }
             }
@@ -133,6 +147,7 @@ impl Reference {
         let run = match (whose, seed) {
             (None | Some(Run::Right { .. }), seed) => Run::Right { seed },
             (Some(Run::Wrong { slug, .. }), seed) => Run::Wrong { slug, seed },
+            (Some(Run::Design { name, .. }), seed) => Run::Design { name, seed },
             (Some(run @ Run::RightUnder { .. }), None) => run,
             (Some(Run::RightUnder { .. }), Some(_)) => {
                 let span = &rest[rest.len() - 1].1;
@@ -156,6 +171,7 @@ impl Reference {
             Run::Right { seed } => format!("solution{}", suffix(seed)),
             Run::Wrong { slug, seed } => format!("{slug}{}", suffix(seed)),
             Run::RightUnder { slug } => format!("{slug}--solution"),
+            Run::Design { name, seed } => format!("solution{}--design-{name}", suffix(seed)),
         };
         format!("{FOLDER}/{}/{}--{run}.json", self.exercise, self.scenario)
     }
@@ -163,8 +179,16 @@ impl Reference {
     /// The wrong implementation that it names, if any.
     pub fn slug(&self) -> Option<&str> {
         match &self.run {
-            Run::Right { .. } => None,
+            Run::Right { .. } | Run::Design { .. } => None,
             Run::Wrong { slug, .. } | Run::RightUnder { slug } => Some(slug),
+        }
+    }
+
+    /// The design in `right/` that it names, if any.
+    pub fn design(&self) -> Option<&str> {
+        match &self.run {
+            Run::Design { name, .. } => Some(name),
+            _ => None,
         }
     }
 
@@ -182,6 +206,10 @@ impl Reference {
                     seeded(seed)
                 )
             }
+            Run::Design { name, seed } => format!(
+                "“{scenario}”, done right{}, with the design “{name}”",
+                seeded(seed)
+            ),
             Run::RightUnder { slug } => format!(
                 "“{scenario}”, done right, with the faults that break: {}",
                 slug.replace('-', " ")
@@ -209,6 +237,10 @@ impl fmt::Display for Reference {
                 write!(f, " plan={slug}")?;
                 &None
             }
+            Run::Design { name, seed } => {
+                write!(f, " design={name}")?;
+                seed
+            }
         };
         seed.map_or(Ok(()), |seed| write!(f, " seed={seed}"))
     }
@@ -229,9 +261,6 @@ pub fn words(text: &str) -> Vec<Word<'_>> {
         .collect()
 }
 
-// A released path.
-#[doc(hidden)]
-pub use DirectiveError as Misfit;
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -245,6 +274,7 @@ mod tests {
             ("a/b_c wrong=d-e", "a/b_c--d-e"),
             ("a/b seed=4 wrong=d", "a/b--d--seed-4"),
             ("a/b plan=d", "a/b--d--solution"),
+            ("a/b design=d seed=2", "a/b--solution--seed-2--design-d"),
         ] {
             let reference = Reference::parse(text).unwrap();
             assert_eq!(reference.file(), format!("book/traces/{file}.json"));

@@ -19,7 +19,6 @@ const INCLUDE_MACROS: [&str; 3] = ["include", "include_str", "include_bytes"];
 
 /// A module with its own file, or an included file.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Declaration<'s> {
     /// The module's name; `None` for an included file.
     pub module: Option<&'s str>,

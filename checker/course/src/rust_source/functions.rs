@@ -9,7 +9,6 @@ pub use super::test_code::without_tests;
 
 /// A function with a body.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Function {
     /// Its name.
     pub name: String,

@@ -10,6 +10,5 @@ mod misspelled_markers;
 pub mod modules;
 mod paths;
 pub mod suite;
-#[doc(hidden)]
 pub mod syntax;
 pub mod test_code;

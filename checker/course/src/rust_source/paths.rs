@@ -2,7 +2,6 @@
 
 /// The place of a file in the course.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Place {
     /// Its path.
     pub path: String,

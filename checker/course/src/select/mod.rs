@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 
 use crate::diagnostics::problem::closest;
 use crate::error::{Error, Result};
-use crate::manifest::releases::{self, Release};
 use crate::model::{Chapter, Course, Exercise, Scenario};
 use crate::paths::forward_slashes;
 
@@ -134,10 +133,7 @@ fn by_id<'c>(course: &'c Course, name: &str) -> Result<&'c Exercise> {
         .iter()
         .map(|exercise| exercise.id.as_str())
         .collect();
-    let id = meant(&course.root, id, &ids, |release| {
-        release.exercises.into_keys().collect()
-    })?;
-    let index = find("exercise", &id, &ids, LIST)?;
+    let index = find("exercise", id, &ids, LIST)?;
     Ok(exercises[index])
 }
 
@@ -160,8 +156,7 @@ pub fn select_chapter<'c>(course: &'c Course, name: &str) -> Result<&'c Chapter>
     }
 
     let advice = format!("The chapters are: {}.", ids.join(", "));
-    let name = meant(&course.root, name, &ids, |release| release.chapters)?;
-    let index = find("chapter", &name, &ids, &advice)?;
+    let index = find("chapter", name, &ids, &advice)?;
     Ok(&course.chapters[index])
 }
 
@@ -180,42 +175,13 @@ pub fn select_scenario<'e>(exercise: &'e Exercise, name: &str) -> Result<&'e Sce
         exercise.id,
         tests.join(", ")
     );
-    let names = exercise.scenarios.iter().flat_map(Scenario::names);
-    let names: Vec<&str> = names.collect();
-    // The folder is `exercises/<chapter>/<id>`.
-    let root = exercise.folder.ancestors().nth(3);
-    let name = meant(
-        root.unwrap_or(&exercise.folder),
-        name,
-        &names,
-        |mut release| release.exercises.remove(&exercise.id).unwrap_or_default(),
-    )?;
-    let index = find("scenario", &exercise.current_name(&name), &tests, &advice)?;
-    Ok(&exercise.scenarios[index])
-}
 
-/// The name in `known` that `name` stands for, or else `name` itself. If several begin with it, it keeps the meaning that
-/// it had in the latest release where only one did. `offered` selects the names of a release.
-fn meant(
-    root: &Path,
-    name: &str,
-    known: &[&str],
-    offered: impl Fn(Release) -> Vec<String>,
-) -> Result<String> {
-    let fitting = known.iter().filter(|known| known.starts_with(name));
-    let fitting: Vec<&str> = fitting.copied().collect();
-    match fitting[..] {
-        [only] => return Ok(only.to_owned()),
-        _ if fitting.is_empty() || fitting.contains(&name) => return Ok(name.to_owned()),
-        _ => {}
-    }
-    let releases = releases::read(root)?.into_iter().rev();
-    let unique = releases.map(offered).find_map(|mut names| {
-        names.retain(|released| released.starts_with(name));
-        let [only] = <[String; 1]>::try_from(names).ok()?;
-        fitting.contains(&&*only).then_some(only)
-    });
-    Ok(unique.unwrap_or_else(|| name.to_owned()))
+    // A prefix of a former name counts, too.
+    let names = exercise.scenarios.iter().flat_map(Scenario::names);
+    let fitting: Vec<&str> = names.filter(|known| known.starts_with(name)).collect();
+    let name = if let [only] = fitting[..] { only } else { name };
+    let index = find("scenario", &exercise.current_name(name), &tests, &advice)?;
+    Ok(&exercise.scenarios[index])
 }
 
 /// The index of `name` in `known`, or of the only name that begins with it. `what` names such a thing; `advice` says where to

@@ -118,7 +118,7 @@ fn traces_mistakes_hunts_and_costs_open_whole() {
         let traces = releases::files(release, "book/traces");
         for name in traces.iter().filter(|name| name.ends_with(".json")) {
             let stored = text(&course.root.join(name));
-            let trace = quiz::read_trace(&Source::new(name, &stored)).unwrap();
+            let trace = course::recordings::read_trace(&Source::new(name, &stored)).unwrap();
             assert_whole(trace, &json(&stored), name);
             opened[0] += 1;
         }
@@ -135,7 +135,7 @@ fn traces_mistakes_hunts_and_costs_open_whole() {
                 opened[2] += 1;
             }
             if let Ok(stored) = stored("debrief.json") {
-                let experiments = course::manifest::read_experiments(exercise);
+                let experiments = &exercise.experiments;
                 let read = Comparison::read(&course.root, exercise, &experiments).unwrap();
                 assert_whole(read, &json(&stored), &exercise.id);
                 opened[3] += 1;

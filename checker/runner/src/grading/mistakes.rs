@@ -15,7 +15,6 @@ use serde::{Deserialize, Serialize};
 
 use super::outcome::{Outcome, ScenarioResult, story};
 use super::{HintTopics, Scan};
-use course::manifest::read_failure_hints;
 use course::model::{Exercise, Kind};
 use story::timeline::Signs;
 
@@ -252,10 +251,8 @@ impl Mistake {
 /// Gives each failure a hint: that of the known mistake that clearly fails like it, or else that of its promise and kind, or else
 /// that of its scenario. With a real clock, it gets none: the warning about that says more.
 pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResult]) {
-    let (known, by_promise) = (
-        LazyCell::new(|| read(exercise)),
-        LazyCell::new(|| read_failure_hints(exercise)),
-    );
+    let known = LazyCell::new(|| read(exercise));
+    let by_promise = &exercise.failure_hints;
     for result in results {
         let Some(signs) = FailureSignature::of(&result.outcome) else {
             continue;
@@ -411,6 +408,7 @@ mod tests {
             test: test.to_owned(),
             formerly: Vec::new(),
             title: String::new(),
+            stage: None,
             points: 1,
             hint: hint.to_owned(),
         };
@@ -423,6 +421,10 @@ mod tests {
             minutes: 10,
             continues: None,
             page: None,
+            milestone: None,
+            former_titles: Vec::new(),
+            failure_hints: Vec::new(),
+            experiments: Default::default(),
             scenarios: vec![
                 scenario("writes_last", "What is left after a crash?"),
                 scenario("all_agree", "Who has the newest value?"),

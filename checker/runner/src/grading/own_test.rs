@@ -121,6 +121,7 @@ impl OwnTest {
             // Plans use this name.
             formerly: vec![self.function().to_owned()],
             title: self.function().replace('_', " "),
+            stage: None,
             points: 0,
             hint: String::new(),
         };

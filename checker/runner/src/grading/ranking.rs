@@ -1,7 +1,6 @@
 //! Chooses which of several failures to show in full.
 
-use course::manifest::{Stages, read_stages};
-use course::model::Exercise;
+use course::model::{Exercise, Scenario};
 use formats::Family;
 use formats::order::OrderBy;
 use formats::record::{Run, Story};
@@ -34,14 +33,7 @@ pub fn primary_failure<'r>(
 
 /// Like [`rank_failures`], with the stages in the exercise's manifest.
 pub fn failures<'r>(exercise: &Exercise, results: &'r [ScenarioResult]) -> Vec<&'r ScenarioResult> {
-    // A pass need not wait for the manifest to be read.
-    if results
-        .iter()
-        .all(|result| result.outcome == Outcome::Passed)
-    {
-        return Vec::new();
-    }
-    rank_failures(&read_stages(exercise), results)
+    rank_failures(&exercise.scenarios, results)
 }
 
 /// All failures: code that is not implemented yet, then those that put all other verdicts in doubt, then stories from the
@@ -49,7 +41,7 @@ pub fn failures<'r>(exercise: &Exercise, results: &'r [ScenarioResult]) -> Vec<&
 /// in the order of their scenarios. But what worked before a repair comes first, because it withholds all points. In an
 /// exercise with stages, that is the order within each stage.
 pub fn rank_failures<'r>(
-    stages: &Stages,
+    scenarios: &[Scenario],
     results: &'r [ScenarioResult],
 ) -> Vec<&'r ScenarioResult> {
     let failed = results
@@ -57,7 +49,8 @@ pub fn rank_failures<'r>(
         .filter(|result| result.outcome != Outcome::Passed);
     let mut failed: Vec<&ScenarioResult> = failed.collect();
     let class = |result: &ScenarioResult| {
-        let stage = stages.of(&result.test, &result.title);
+        let scenario = scenarios.iter().find(|it| it.test == result.test);
+        let stage = scenario.and_then(|it| it.stage);
         (stage, rank(&result.outcome).0, !is_regression(result))
     };
     failed.order_by_key(|result| (class(result), rank(&result.outcome).1));
@@ -173,7 +166,7 @@ pub(super) mod tests {
             scripted("plain", 0, 30),
         ];
 
-        let ranked = rank_failures(&Stages::default(), &results);
+        let ranked = rank_failures(&[], &results);
 
         let tests = Vec::from_iter(ranked.iter().map(|result| &*result.test));
         assert_eq!(tests, ["plain", "faulty", "long", "longest"]);

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::time::{Duration, Instant};
 
-use course::manifest::read_stages;
 use course::model::{Exercise, Scenario};
 use formats::order::OrderBy;
 
@@ -45,11 +44,10 @@ pub struct Steps {
 }
 
 impl Steps {
-    /// Reads the exercise's manifest. With fewer than two stages, there are no steps.
+    /// The steps of an exercise. With fewer than two stages, there are no steps.
     pub fn read(exercise: &Exercise) -> Steps {
-        let stages = read_stages(exercise);
         let scenarios = exercise.scenarios.iter();
-        let staged = scenarios.filter_map(|it| Some((&*it.test, stages.of(&it.test, &it.title)?)));
+        let staged = scenarios.filter_map(|it| Some((&*it.test, it.stage?)));
         Steps::new(&Vec::from_iter(staged))
     }
 
@@ -182,6 +180,7 @@ mod tests {
             test: test.to_owned(),
             formerly: Vec::new(),
             title: String::new(),
+            stage: None,
             points: 1,
             hint: String::new(),
         })

@@ -76,6 +76,7 @@ fn scenario(test: &str) -> Scenario {
         test: test.to_owned(),
         formerly: Vec::new(),
         title: "a title".to_owned(),
+        stage: None,
         points: 2,
         hint: "a hint".to_owned(),
     }

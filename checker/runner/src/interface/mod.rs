@@ -11,7 +11,6 @@ mod restore;
 use std::fs;
 use std::path::Path;
 
-use course::manifest::read_milestone;
 use course::model::Exercise;
 use course::rust_source::functions::without_tests;
 use story::words::uncolored;
@@ -93,7 +92,11 @@ fn with_working_cargo_add(exercise: &Exercise, errors: &str) -> String {
 ///
 /// A `_` arm can handle a request correctly, so show these only beside a failure.
 pub fn unmentioned_requests(exercise: &Exercise) -> Vec<String> {
-    match read_milestone(exercise).filter(|it| !it.requests.is_empty()) {
+    match exercise
+        .milestone
+        .as_ref()
+        .filter(|it| !it.requests.is_empty())
+    {
         Some(it) => requests::unmentioned(&it.requests, &api(exercise), &own_code(exercise)),
         None => Vec::new(),
     }

@@ -19,7 +19,6 @@ use crate::report::{self, CompilerWarnings, Interim, Next, Report};
 use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::grading::outcome::Kind;
 use runner::grading::{self, Graded, Options, ScenarioResult, Steps};
@@ -99,7 +98,7 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<V
     if is_unwritten || is_new_milestone || progress::is_untouched(course, exercise) {
         let mut lines = Vec::new();
         // A project's stub does not describe the task.
-        if read_milestone(exercise).is_some() {
+        if exercise.milestone.is_some() {
             lines.extend(field("Goal", &exercise.summary));
         }
         lines.extend(report::reading_with_command(course, exercise, &now));
@@ -146,7 +145,7 @@ pub fn remember(
     progress::update(&course.root, |progress| {
         // Code that does not compile is not an attempt.
         if let Graded::Ran { results, .. } = graded {
-            if read_milestone(exercise).is_some() {
+            if exercise.milestone.is_some() {
                 remember_milestone(exercise, results, progress);
             }
             progress.attempted(exercise, grading::points(results).0);

@@ -6,7 +6,6 @@ use std::path::Path;
 
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use runner::stub::read_if_exists;
 use story::text::wrap;
@@ -33,7 +32,7 @@ pub fn adopt(course: &Course, args: &SolutionArgs, out: &mut dyn Write) -> Resul
     let progress = progress::read(&course.root)?;
     let milestone = chosen(course, args.exercise.as_deref(), &progress)?;
     let (id, project) = (&milestone.id, course.code_owner(milestone));
-    if read_milestone(milestone).is_none() {
+    if milestone.milestone.is_none() {
         return Err(Error::Usage(format!(
             "`{id}` is not a milestone of a project\nName a milestone. `cargo checker list` shows all exercises."
         )));

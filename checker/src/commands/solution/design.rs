@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use course::error::{Error, Result};
 use course::inlined::Inlined;
 use course::manifest::debrief::Costs;
-use course::manifest::read_experiments;
 use course::model::Exercise;
 use course::rust_source::markers;
 use runner::stub::without_api_path;
@@ -34,9 +33,9 @@ impl Design {
         files.insert(0, milestone.solution_file());
         names.insert(0, "solution".to_owned());
 
-        let costs = read_experiments(milestone).costs;
-        let advice = choices(milestone, costs.as_ref(), &names);
-        if let Some(alias) = costs.and_then(|costs| costs.solution_alias) {
+        let costs = milestone.experiments.costs.as_ref();
+        let advice = choices(milestone, costs, &names);
+        if let Some(alias) = costs.and_then(|costs| costs.solution_alias.clone()) {
             files.push(milestone.solution_file());
             names.push(alias);
         }

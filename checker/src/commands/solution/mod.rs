@@ -14,7 +14,6 @@ use crate::terminal::diff;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::inlined::Inlined;
-use course::manifest::read_milestone;
 use course::model::{Course, Edition, Exercise};
 use course::rust_source::markers;
 use runner::stub::read;
@@ -97,7 +96,7 @@ pub fn solution_diff(course: &Course, args: &SolutionArgs, out: &mut dyn Write) 
 /// A milestone leaves the design to the reader, whose code may be closer to another one.
 fn name_other_designs(course: &Course, exercise: &Exercise, out: &mut dyn Write) -> Result<()> {
     let designs = exercise.other_designs();
-    if read_milestone(exercise).is_none() || designs.is_empty() {
+    if exercise.milestone.is_none() || designs.is_empty() {
         return Ok(());
     }
 
@@ -136,7 +135,7 @@ fn unlocked<'c>(course: &'c Course, args: &SolutionArgs) -> Result<(&'c Exercise
     let id = &exercise.id;
     require_solutions(course, id)?;
     if !args.reveal && !progress.record(id).passed() {
-        let way_back = if read_milestone(exercise).is_some() {
+        let way_back = if exercise.milestone.is_some() {
             format!(
                 "\nTo continue from one of the course's designs, run\n\
                  `cargo checker solution {id} --adopt`."

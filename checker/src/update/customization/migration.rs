@@ -144,8 +144,8 @@ fn plan(root: &Path, earlier: &Journal, replaced: &mut Vec<String>) -> io::Resul
 fn restore_own_exercises(root: &Path, backups: &Path) -> io::Result<()> {
     let text = fs::read_to_string(backups.join(COURSE_FILE));
     let text = text.or_else(|_| fs::read_to_string(root.join(COURSE_FILE)))?;
-    let released = course::manifest::releases::read(root).unwrap_or_default();
-    let is_ours = |id: &String| released.iter().any(|it| it.exercises.contains_key(id));
+    let released = course::manifest::releases::exercises(root).unwrap_or_default();
+    let is_ours = |id: &String| released.contains(id);
 
     let listed = Outline::parse(&text);
     let own = listed.iter().flat_map(Outline::places);

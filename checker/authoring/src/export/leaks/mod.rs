@@ -14,7 +14,6 @@ mod words;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use story::text::{count, wrap};
 
@@ -205,7 +204,7 @@ impl Leak<'_> {
             1 => "code".to_owned(),
             lines => count(lines as u64, "line"),
         };
-        let remedy = if self.is_in_later_stub && read_milestone(self.exercise).is_none() {
+        let remedy = if self.is_in_later_stub && self.exercise.milestone.is_none() {
             "Put `// BEGIN EARLIER …` and `// END EARLIER` around that code in the solution there."
         } else {
             "Remove or change that code."

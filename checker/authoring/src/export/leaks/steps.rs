@@ -8,7 +8,6 @@ use std::ops::{Range, RangeInclusive};
 
 use course::diagnostics::source::Source;
 use course::inlined::Inlined;
-use course::manifest::read_milestone;
 use course::model::{Course, Exercise};
 use course::rust_source::markers::{self, Earlier};
 use runner::stub::generated;
@@ -75,7 +74,7 @@ impl<'c> Steps<'c> {
             let Ok(solution) = Inlined::solution(exercise) else {
                 continue;
             };
-            let is_milestone = read_milestone(exercise).is_some();
+            let is_milestone = exercise.milestone.is_some();
             let given = given_code(course, exercise);
             let given = BTreeSet::from_iter(given.lines().map(str::trim));
 

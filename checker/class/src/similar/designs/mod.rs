@@ -18,7 +18,6 @@ use crate::stored;
 use checker::origin::Origin;
 use course::error::{Error, Result};
 use course::inlined::Inlined;
-use course::manifest::{read_experiments, read_milestone};
 use course::model::{Course, Exercise};
 use course::rust_source::test_code::without_tests;
 use runner::stub::{stub_of, without_api_path};
@@ -72,7 +71,7 @@ impl Designs {
     /// The designs of an exercise's project. There are none outside a project.
     pub fn of(course: &Course, graded: &Exercise) -> Result<Designs> {
         let mut designs = Designs::default();
-        if read_milestone(graded).is_none() {
+        if graded.milestone.is_none() {
             return Ok(designs);
         }
 
@@ -91,7 +90,7 @@ impl Designs {
                 versions.push((name, fingerprint(&code)));
             }
 
-            let costs = read_experiments(milestone).costs;
+            let costs = &milestone.experiments.costs;
             for (name, mut whole) in versions {
                 whole.retain(|hash| given.binary_search(hash).is_err());
                 seen.extend(&whole);

@@ -103,7 +103,6 @@ impl Outline {
     }
 
     /// The lessons that readers are sent to when a run breaks, each with the minutes for those of its sections.
-    #[doc(hidden)]
     pub fn read_during(&self, exercise: &Exercise) -> Vec<(&Page, u32)> {
         let named = self
             .page(exercise)
@@ -144,7 +143,6 @@ impl Outline {
     }
 
     /// Like [`Outline::steps`], but also with the lessons of which a route reads only sections.
-    #[doc(hidden)]
     pub fn steps_with_all_lessons(&self, route: &Route) -> Vec<(Vec<&Page>, &Exercise)> {
         let mut steps = self.steps(route);
         for (pages, exercise) in &mut steps {

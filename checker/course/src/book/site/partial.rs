@@ -28,7 +28,6 @@ pages' descriptions and preview images there. Move your own lines to
 `book/theme/extra-head.hbs`, and remove `head.hbs`.";
 
 /// Whether `path`, relative to the course in `root`, is a `head.hbs` that a build has written.
-#[doc(hidden)]
 pub fn is_generated_head(root: &Path, path: impl AsRef<Path>) -> bool {
     path.as_ref() == Path::new(FILE)
         && fs::read_to_string(root.join(FILE)).is_ok_and(|text| text.contains(NOTICE))

@@ -16,7 +16,6 @@ pub use quantity::{Comparison, Quantity, Unit};
 
 /// What a typed line says.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reading<T> {
     /// It says this.
     Clear(T),

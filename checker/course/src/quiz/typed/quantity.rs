@@ -6,7 +6,6 @@ use super::words;
 
 /// A number with its unit.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Quantity {
     /// The number as it was written: 63 for `63%`.
     pub value: f64,
@@ -17,7 +16,6 @@ pub struct Quantity {
 /// What a number measures or counts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Unit {
     /// A unit of time or size, or percent, in its spelling from `words.txt`: `ms`, `s`, `kB`, `%`.
     Measure(&'static str),
@@ -36,7 +34,6 @@ impl Unit {
 
 /// How a typed number relates to the right one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Comparison {
     /// They are the same.
     Same,

@@ -5,11 +5,13 @@ use std::ops::{Range, RangeInclusive};
 
 use crate::rust_source::lexer;
 
+/// A Rust file. Its tokens are known by their numbers.
 pub struct File {
     /// Its path in the exercise.
     pub path: String,
     /// Its text, with Unix line breaks.
     pub text: String,
+    /// Whether the original had Windows line breaks.
     pub had_crlf: bool,
     spans: Vec<Range<usize>>,
     /// For an opening bracket, the token that closes it. For any other token, the token itself.
@@ -19,6 +21,7 @@ pub struct File {
 }
 
 impl File {
+    /// Splits the text `original` into tokens.
     pub fn new(path: &str, original: &str) -> File {
         let text = original
             .trim_start_matches('\u{feff}')
@@ -45,6 +48,7 @@ impl File {
         }
     }
 
+    /// All of its tokens.
     pub fn all(&self) -> Range<usize> {
         0..self.spans.len()
     }
@@ -55,6 +59,7 @@ impl File {
         self.spans.get(at).cloned().unwrap_or(end..end)
     }
 
+    /// The text of a token; empty past the last one.
     pub fn token(&self, at: usize) -> &str {
         self.text.get(self.span(at)).unwrap_or("")
     }
@@ -96,6 +101,7 @@ impl File {
         &self.text[self.span(tokens.start).start..self.span(tokens.end - 1).end]
     }
 
+    /// The token that closes an opening bracket. For any other token, the token itself.
     pub fn closer(&self, open: usize) -> usize {
         self.closers.get(open).copied().unwrap_or(open)
     }

@@ -7,13 +7,17 @@ use formats::order::OrderBy;
 use super::file::File;
 use super::outline::Part;
 
+/// A `match` expression.
 pub struct Match<'p> {
+    /// The function that contains it.
     pub function: &'p Part,
     /// The brace before its arms.
     pub open: usize,
+    /// Its arms, in order.
     pub arms: Vec<Arm>,
 }
 
+/// One arm of a `match`.
 pub struct Arm {
     /// Its tokens, including attributes and the comma.
     pub tokens: Range<usize>,
@@ -26,6 +30,7 @@ pub struct Arm {
 }
 
 impl Match<'_> {
+    /// Every `match` in a function.
     pub fn all_in(function: &Part) -> Vec<Match<'_>> {
         let file = &function.file;
         let keywords = function
@@ -69,6 +74,7 @@ impl Arm {
         self.pattern.end + 2
     }
 
+    /// The tokens of its pattern alone.
     pub fn pattern_without_guard(&self) -> Range<usize> {
         self.pattern.start..self.guard.unwrap_or(self.pattern.end)
     }

@@ -7,23 +7,35 @@ use formats::order::OrderBy;
 
 use super::file::{File, words};
 
+/// What a [`Part`] is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
+    /// An import.
     Use,
+    /// A module.
     Module,
+    /// A struct.
     Struct,
+    /// An enum.
     Enum,
+    /// An `impl` block.
     Impl,
+    /// A function or a method.
     Function,
+    /// A field of a struct.
     Field,
+    /// A variant of an enum.
     Variant,
     /// A constant, an alias, a trait or a macro.
     Other,
 }
 
+/// An item, or a member of one.
 #[derive(Clone)]
 pub struct Part {
+    /// The file that contains it.
     pub file: Rc<File>,
+    /// What it is.
     pub kind: Kind,
     /// The name of the item that contains it; empty at the top of a file.
     pub owner: String,
@@ -51,6 +63,7 @@ impl Part {
         self.file.line(self.tokens.start)..=self.file.line(self.tokens.end - 1)
     }
 
+    /// Its source code.
     pub fn text(&self) -> &str {
         &self.file.text[self.span()]
     }
@@ -72,6 +85,7 @@ impl Part {
         &self.file.text[self.span().start..self.file.span(last).end]
     }
 
+    /// The indentation of its first line.
     pub fn indentation(&self) -> &str {
         self.file.indentation(self.tokens.start)
     }
@@ -91,6 +105,7 @@ impl Part {
         }
     }
 
+    /// Whether it is a struct or an enum.
     pub fn is_type(&self) -> bool {
         matches!(self.kind, Kind::Struct | Kind::Enum)
     }
@@ -125,13 +140,16 @@ impl Part {
     }
 }
 
+/// The parts of a program.
 pub struct Outline {
+    /// The file at the root of the program.
     pub main: Rc<File>,
     /// Each item, followed by its members. Inline modules are not entered.
     pub parts: Vec<Part>,
 }
 
 impl Outline {
+    /// Finds the parts of a program and its modules.
     pub fn new(main: File, modules: Vec<File>) -> Outline {
         let main = Rc::new(main);
         let mut parts = Vec::new();
@@ -153,6 +171,7 @@ impl Outline {
         self.parts.iter().filter(|part| part.owner.is_empty())
     }
 
+    /// All functions and methods.
     pub fn functions(&self) -> impl Iterator<Item = &Part> {
         self.parts.iter().filter(|part| part.kind == Kind::Function)
     }
