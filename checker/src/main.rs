@@ -11,10 +11,12 @@ use checker::quiz::ask::at_desk;
 use checker::subcommand::{self, Package};
 use checker::terminal::plain;
 use checker::{commands, program, watch};
-use course::error::{Error, Result};
+use course::error::{Error, NotFound, Result};
 use course::exit::Exit;
 use runner::interface::restore_advice;
 use runner::supplied::keep_originals;
+
+const LIST_OF_COMMANDS: &str = "`cargo checker --help` lists the commands.";
 
 fn main() -> ExitCode {
     if let Some(exit) = checker::book::preprocess_if_asked() {
@@ -94,7 +96,7 @@ fn go_to(Name { word, typo }: Name, color: Color) -> Result<Exit> {
     });
     let (course, id) = match (found, typo) {
         (Ok(found), _) => found,
-        (Err(Error::Usage(_)), _)
+        (Err(Error::Usage(_) | Error::NotFound(_)), _)
             if ["build", "check", "next", "test", "watch"].contains(&&*word) =>
         {
             return Err(Error::Usage(format!(
@@ -103,10 +105,15 @@ fn go_to(Name { word, typo }: Name, color: Color) -> Result<Exit> {
             )));
         }
         (Err(_), Some(typo)) => typo.exit(),
+        (Err(Error::NotFound(not_found)), None) => {
+            return Err(Error::NotFound(NotFound {
+                what: "command, exercise or chapter".to_owned(),
+                advice: format!("{}\n{LIST_OF_COMMANDS}", not_found.advice),
+                ..not_found
+            }));
+        }
         (Err(Error::Usage(text)), None) => {
-            let text = text.replacen("no exercise `", "no command, exercise or chapter `", 1);
-            let text = format!("{text}\n`cargo checker --help` lists the commands.");
-            return Err(Error::Usage(text));
+            return Err(Error::Usage(format!("{text}\n{LIST_OF_COMMANDS}")));
         }
         (Err(error), None) => return Err(error),
     };

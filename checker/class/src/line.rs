@@ -87,7 +87,8 @@ pub struct Origin {
     /// The student's attempts that do not count, the latest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(crate) other_attempts: Vec<OtherAttempt>,
-    /// The scenarios in which the work broke a safety promise. This belongs to the finding, whose types cannot get more fields.
+    /// The scenarios in which the work broke a safety promise. This belongs to the finding, but
+    /// moving it there would invalidate the seals of stored lines.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unsafe_scenarios: Vec<String>,
     /// The passes that were expensive or cut short, by their tests. This belongs to the finding, too.

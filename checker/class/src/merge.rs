@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use super::decisions::{Deadline, Decisions};
 use super::gradebook::{self, Archive, Gradebook, Offer, declined};
+use super::grades_file::GRADES;
 use super::identity::{Enrolled, Identity, Scope};
 use super::line::Line;
 use super::seal::Secret;
-use super::write::GRADES;
 use crate::register::{Claim, Register};
 use course::error::{Error, Result};
 

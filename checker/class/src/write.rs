@@ -9,7 +9,7 @@ use super::report::{self, About, Unassigned};
 use super::{feedback, roster, written};
 use course::error::Result;
 
-pub use crate::grades_file::GRADES;
+use crate::grades_file::GRADES;
 
 /// Writes the lines and all reports into `folder`. Each file is replaced atomically, and the lines come first: if the
 /// process is killed, the next run writes the reports again from them. If someone had edited `grades.csv`, returns a copy of it.

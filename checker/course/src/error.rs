@@ -12,8 +12,10 @@ pub type Result<T, E = Error> = std::result::Result<T, E>;
 /// An error that stops a command.
 #[derive(Debug)]
 pub enum Error {
-    /// The command line asks for something that does not exist, or does not exist yet. The text says what to do instead.
+    /// The command line asks for something that cannot be done. The text says what to do instead.
     Usage(String),
+    /// A name on the command line matches nothing.
+    NotFound(NotFound),
     /// Files are malformed: all problems in all files.
     Problems(Vec<Problem>),
     /// The system failed, for example a disk or a process. No verdict was reached.
@@ -31,6 +33,34 @@ pub enum Error {
     Interrupted,
     /// The output could not be written.
     Output(io::Error),
+}
+
+/// A name that matches nothing.
+#[derive(Debug)]
+pub struct NotFound {
+    /// What it should have named, such as `exercise`.
+    pub what: String,
+    /// The name, as it was typed.
+    pub name: String,
+    /// What may be meant, in the words that follow "did you mean".
+    pub suggestion: Option<String>,
+    /// Where to find the names that exist.
+    pub advice: String,
+}
+
+impl fmt::Display for NotFound {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "there is no {} `{}`",
+            self.what,
+            self.name.escape_debug()
+        )?;
+        if let Some(suggestion) = &self.suggestion {
+            write!(f, "; did you mean {suggestion}?")?;
+        }
+        write!(f, "\n{}", self.advice)
+    }
 }
 
 /// Why something other than the learner's code does not build.
@@ -80,7 +110,7 @@ impl Error {
     /// The exit code for this error.
     pub fn exit(&self) -> Exit {
         match self {
-            Error::Usage(_) => Exit::Usage,
+            Error::Usage(_) | Error::NotFound(_) => Exit::Usage,
             Error::Problems(_) | Error::DoesNotBuild(_) => Exit::CourseBroken,
             Error::System { .. } | Error::Interrupted | Error::Output(_) => Exit::NoVerdict,
         }
@@ -95,6 +125,7 @@ impl Error {
     pub fn into_reason(self) -> String {
         match self {
             Error::Usage(text) => text,
+            Error::NotFound(not_found) => not_found.to_string(),
             other => other.to_string(),
         }
     }
@@ -103,6 +134,7 @@ impl Error {
     pub fn render(&self, color: bool) -> String {
         match self {
             Error::Usage(text) => format!("error: {text}"),
+            Error::NotFound(not_found) => format!("error: {not_found}"),
             Error::Problems(problems) => render_all(problems, color),
             Error::System {
                 doing,
@@ -164,9 +196,11 @@ impl std::error::Error for Error {
     fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
         match self {
             Error::System { source, .. } | Error::Output(source) => Some(source),
-            Error::Usage(_) | Error::Problems(_) | Error::DoesNotBuild(_) | Error::Interrupted => {
-                None
-            }
+            Error::Usage(_)
+            | Error::NotFound(_)
+            | Error::Problems(_)
+            | Error::DoesNotBuild(_)
+            | Error::Interrupted => None,
         }
     }
 }

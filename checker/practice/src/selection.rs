@@ -118,7 +118,9 @@ impl<'c> Selection<'c> {
         }
         match course::select_chapter(self.course, name) {
             Ok(chapter) => self.with_problems(chapter).map(Named::Chapter),
-            Err(Error::Usage(complaint)) => self.kind(name, &complaint).map(Named::Kind),
+            Err(error @ (Error::Usage(_) | Error::NotFound(_))) => {
+                self.kind(name, &error.into_reason()).map(Named::Kind)
+            }
             Err(error) => Err(error),
         }
     }

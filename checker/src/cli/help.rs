@@ -1,7 +1,8 @@
 //! The program's own help. Clap cannot group commands, or list fewer of them for `-h`.
 
-use clap::Command;
+use clap::{Command, Subcommand};
 
+use super::AuthoringCommand;
 use crate::report::layout::{WIDTH, hanging};
 
 /// The commands that `-h` explains. It only names the others.
@@ -9,7 +10,7 @@ const MAIN: [&str; 9] = [
     "run", "list", "book", "hint", "solution", "reset", "replay", "quiz", "update",
 ];
 
-/// The description of a command begins with its audience, unless that is the first.
+/// The headings under which the commands are listed.
 const AUDIENCES: [&str; 3] = ["For readers", "For authors", "For instructors"];
 
 /// Gives the program the text of `-h`, or else that of `--help`.
@@ -33,13 +34,16 @@ pub fn with_help(mut program: Command, is_short: bool) -> Command {
                     .map(ToString::to_string)
                     .unwrap_or_default(),
             );
-            let prefixed = about
-                .split_once(": ")
-                .filter(|(start, _)| AUDIENCES.contains(start));
-            match prefixed.unwrap_or((AUDIENCES[0], &about)) {
-                (other, _) if other != audience => {}
-                _ if is_short && !MAIN.contains(&name) => named.push(name),
-                (_, about) => lines.extend(entry(name, &story::words::capitalized(about))),
+            if audience_of(name) != audience {
+                continue;
+            }
+
+            if is_short && !MAIN.contains(&name) {
+                named.push(name);
+            } else {
+                // The heading already names the audience.
+                let about = about.trim_start_matches(&format!("{audience}: "));
+                lines.extend(entry(name, &story::words::capitalized(about)));
             }
         }
         if is_short {
@@ -62,6 +66,17 @@ pub fn with_help(mut program: Command, is_short: bool) -> Command {
         false => format!("\n{style}Options:{style:#}\n{{options}}{{after-help}}"),
     });
     program.help_template(lines.join("\n"))
+}
+
+fn audience_of(command: &str) -> &'static str {
+    let [readers, authors, instructors] = AUDIENCES;
+    if AuthoringCommand::has_subcommand(command) {
+        authors
+    } else if command == "grade" {
+        instructors
+    } else {
+        readers
+    }
 }
 
 fn entry(name: &str, about: &str) -> Vec<String> {

@@ -96,7 +96,9 @@ fn text_page(course: &Course, args: &BookArgs, progress: &Progress) -> Result<Pa
         (Ok(Page::Exercise(exercise)), _) => exercise.page.clone(),
         (Ok(Page::Chapter(chapter)), _) => Some(format!("{}/index.md", chapter.id).into()),
         (Ok(Page::Front), _) => None,
-        (Err(Error::Usage(_)), Some(name)) => Some(page_names::select(course, name)?),
+        (Err(Error::Usage(_) | Error::NotFound(_)), Some(name)) => {
+            Some(page_names::select(course, name)?)
+        }
         (Err(error), _) => return Err(error),
     };
     path.ok_or_else(|| Error::Usage(NO_PAGE.to_owned()))

@@ -46,11 +46,7 @@ pub fn doctor(out: &mut dyn Write) -> Result<Exit> {
     report.good("watcher", &backend)?;
     match course::find_root() {
         Ok(root) => course_at(&root, &mut report),
-        Err(error) => report.bad(
-            "course",
-            &error.to_string().replace("error: ", ""),
-            Exit::CourseBroken,
-        ),
+        Err(error) => report.bad("course", &error.into_reason(), Exit::CourseBroken),
     }?;
     let exit = report.exit;
     let last = if exit == Exit::AllPassed {

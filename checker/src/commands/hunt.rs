@@ -7,13 +7,14 @@ use super::quiz::KEYS;
 use crate::cli::HuntArgs;
 use crate::progress::{self, Day};
 use crate::quiz::ask::{Desk, ask};
-use crate::quiz::schedule::{Standing, Verdict};
+use crate::quiz::schedule::Standing;
 use crate::quiz::select::Asked;
 use crate::report;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
 use course::quiz::Question;
+use course::quiz::grade::Verdict;
 use course::quiz::hunt::{self, Case};
 use story::text::count;
 

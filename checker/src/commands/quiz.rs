@@ -13,10 +13,7 @@ use crate::quiz::lint::lint;
 use crate::quiz::select::{Asked, Wanted, comes_back, due, select, sort_by_lesson};
 use crate::quiz::step::{self, Step};
 use crate::quiz::summary::{Closing, words};
-use crate::quiz::{
-    results, route,
-    schedule::{self, Verdict},
-};
+use crate::quiz::{results, route, schedule};
 use crate::terminal::markdown;
 use course::book::lessons::Lessons;
 use course::diagnostics::problem::did_you_mean;
@@ -24,6 +21,7 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Chapter, Course};
 use course::quiz::anki;
+use course::quiz::grade::Verdict;
 use course::quiz::model::file;
 use course::quiz::{Loaded, Question, Quiz, load, unsupported_markup};
 use runner::files;
@@ -70,9 +68,10 @@ pub fn quiz(course: &Course, args: &QuizArgs, out: &mut dyn Write) -> Result<Exi
 /// The name may be that of a kind of generated problem, which only another program knows.
 fn select_chapter<'c>(course: &'c Course, name: &str) -> Result<&'c Chapter> {
     course::select_chapter(course, name).map_err(|error| match error {
-        Error::Usage(text) if text.starts_with("there is no") => Error::Usage(format!(
-            "{text}\nFor a kind of generated problem, add `--practice`."
-        )),
+        Error::NotFound(mut not_found) => {
+            not_found.advice += "\nFor a kind of generated problem, add `--practice`.";
+            Error::NotFound(not_found)
+        }
         error => error,
     })
 }
@@ -183,7 +182,12 @@ fn sit(course: &Course, loaded: &Loaded, args: &QuizArgs, out: &mut dyn Write) -
     let chosen = found.first().filter(|_| is_ours_to_choose && all.len() > 1);
     let quizzes = chosen.map_or(all.clone(), |(quiz, _)| vec![quiz]);
     let is_one_chapter = args.chapter.is_some() || chosen.is_some();
-    let again = &command(quizzes.first().copied().filter(|_| is_one_chapter), args);
+    let same_chapters = command(quizzes.first().copied().filter(|_| is_one_chapter), args);
+    let again = &if args.review {
+        format!("{same_chapters} --review")
+    } else {
+        same_chapters.clone()
+    };
     let mut questions = select(&quizzes, &progress, wanted, today);
     if reader == Reader::Person && wanted != Wanted::Due {
         sort_by_lesson(&mut questions, &lessons);
@@ -224,7 +228,7 @@ fn sit(course: &Course, loaded: &Loaded, args: &QuizArgs, out: &mut dyn Write) -
     }
     say(&notice.unwrap_or_default(), out)?;
     writeln!(out, "{}\n", wrap(KEYS, width).join("\n"))?;
-    sitting.ask(&quizzes, &questions, again, out)?;
+    sitting.ask(&quizzes, &questions, again, &same_chapters, out)?;
     if let Some((quiz, _)) = chosen {
         say(&found.beyond(quiz).join("\n"), out)?;
     }
@@ -269,7 +273,8 @@ impl Sitting<'_> {
         let title = format!("{subject} · {}", count(questions.len() as u64, "question"));
         writeln!(out, "{}", wrap(&title, width()).join("\n").bold())?;
         say(FEW_KEYS, out)?;
-        self.ask(quizzes, &questions, "cargo checker quiz", out)?;
+        let command = "cargo checker quiz";
+        self.ask(quizzes, &questions, command, command, out)?;
 
         if let Some(next) = steps.get(1) {
             let title = &next.exercise.title;
@@ -290,12 +295,14 @@ impl Sitting<'_> {
     }
 
     /// Asks these questions of `quizzes`, saves the answers, and sums them up. `again` is the
-    /// command that continues with the remaining questions.
+    /// command that continues with the remaining questions, and `same_chapters` is that command
+    /// without `--review`.
     fn ask(
         self,
         quizzes: &[&Quiz],
         questions: &[Asked],
         again: &str,
+        same_chapters: &str,
         out: &mut dyn Write,
     ) -> Result<()> {
         let Sitting {
@@ -346,10 +353,7 @@ impl Sitting<'_> {
             .iter()
             .any(|(_, it)| *it == Outcome::Answered(Verdict::Wrong))
         {
-            let advice = format!(
-                "To repeat what you missed, run `{} --missed`.",
-                again.trim_end_matches(" --review")
-            );
+            let advice = format!("To repeat what you missed, run `{same_chapters} --missed`.");
             lines.splice(1..1, markdown::lines(&advice, width));
         }
         writeln!(out, "{}", lines.join("\n"))?;
@@ -393,7 +397,7 @@ fn title(quizzes: &[&Quiz], asked: usize, wanted: Wanted) -> String {
     }
 }
 
-/// The command that continues with the remaining questions.
+/// The command that selects the same chapters.
 fn command(quiz: Option<&Quiz>, args: &QuizArgs) -> String {
     let mut command = "cargo checker quiz".to_owned();
     if let Some(quiz) = quiz {
@@ -401,9 +405,6 @@ fn command(quiz: Option<&Quiz>, args: &QuizArgs) -> String {
     }
     if args.all {
         command.push_str(" --all");
-    }
-    if args.review {
-        command.push_str(" --review");
     }
     command
 }

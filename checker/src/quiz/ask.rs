@@ -9,12 +9,12 @@ use colored::Colorize;
 use crate::terminal::plain;
 
 use super::layout::spaced;
-use super::schedule::{Standing, Verdict};
+use super::schedule::Standing;
 use super::select::Asked;
 use crate::terminal::markdown::{code, hanging, lines};
 use crate::terminal::{Keyboard, typed};
 use course::error::{Error, Result};
-use course::quiz::grade::{self, Answer, DOES_NOT_COMPILE, Doubt, Input, Judgment};
+use course::quiz::grade::{self, Answer, DOES_NOT_COMPILE, Doubt, Input, Judgment, Verdict};
 use course::quiz::model::{Choice, Kind, ProgramResult, Question, Right};
 use course::quiz::stamp;
 

@@ -6,7 +6,7 @@
 //! twice in an hour proves no more than answering it once.
 
 use crate::progress::{Card, Day};
-pub use course::quiz::grade::Verdict;
+use course::quiz::grade::Verdict;
 use course::quiz::model::Question;
 
 /// The days until a question is due again, by box. Each number is a little more than twice the one before.

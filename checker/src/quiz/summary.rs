@@ -6,9 +6,9 @@ use colored::Colorize;
 use formats::order::OrderBy;
 
 use super::ask::{End, Outcome, Session};
-use super::schedule::Verdict;
 use crate::progress::Day;
 use crate::terminal::markdown;
+use course::quiz::grade::Verdict;
 use story::text::count;
 
 /// The data for the end of a session.

@@ -13,6 +13,7 @@ use crossterm::style::Print;
 use crossterm::terminal::{Clear, ClearType, size};
 
 use crate::terminal::plain;
+use runner::cargo::Activity;
 use runner::grading::{Event, Reached};
 use story::text::fit;
 
@@ -187,17 +188,17 @@ impl Progress {
                 .retain(|stalled, done| stalled != scenario || *done >= reached.done);
         }
         match event {
-            _ if event.waits_for_another_build() => {
+            Event::Cargo(Activity::WaitingForAnotherBuild) => {
                 self.is_building_simulator = false;
                 ANOTHER_BUILD.clone_into(&mut self.building);
             }
-            _ if event.starts_the_simulator_build() => {
+            Event::Cargo(Activity::CompilingSimulator) => {
                 self.is_building_simulator = true;
                 SIMULATOR.clone_into(&mut self.building);
             }
             // Cargo names the exercise long before it has finished the simulator.
             Event::Cargo(_) if self.is_building_simulator => {}
-            Event::Cargo(doing) => doing.clone_into(&mut self.building),
+            Event::Cargo(Activity::Other(doing)) => doing.clone_into(&mut self.building),
             Event::Built { scenarios } => {
                 *self = Progress {
                     runs: vec![Runs::default(); *scenarios],
@@ -325,8 +326,10 @@ mod tests {
             reached: Reached { done, of, explored },
         };
         let events = [
-            Event::Cargo("Compiling serde v1.0.0".to_owned()),
-            Event::Cargo("Blocking waiting for file lock on package cache".to_owned()),
+            Event::Cargo(Activity::Other("Compiling serde v1.0.0".to_owned())),
+            Event::Cargo(Activity::Other(
+                "Blocking waiting for file lock on package cache".to_owned(),
+            )),
             Event::Built { scenarios: 2 },
             reached(0, 10, 500, (0, 0)),
             reached(1, 100, 200, (4_096, 9)),

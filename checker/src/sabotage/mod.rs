@@ -6,6 +6,5 @@
 mod prediction;
 mod victim;
 
-pub use crate::terminal::Editor;
 pub use prediction::Prediction;
 pub use victim::Victim;

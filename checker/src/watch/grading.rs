@@ -11,6 +11,7 @@ use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
+use runner::cargo::Activity;
 use runner::grading::{
     Event, Graded, Optimizer, Options, ScenarioResult, cancellable, exit, grader,
 };
@@ -160,7 +161,7 @@ impl Grading<'_> {
         let phase = |bar: &Bar| (bar.is_in_extended_search(), bar.is_stalled());
         let before = phase(&self.bar);
         self.bar.take_in(&event);
-        self.builds_simulator |= event.starts_the_simulator_build();
+        self.builds_simulator |= event == Event::Cargo(Activity::CompilingSimulator);
 
         match event {
             Event::Failed(failure) => return Some(Update::Failed(failure)),

@@ -14,6 +14,8 @@ use crate::sender::{Platform, Sender};
 use crate::time::Moment;
 
 /// Why work is refused if only attempts before the deadline count.
+///
+/// Sealed lines record it only by these words, so they must never change.
 pub const TOO_LATE: &str = "it was handed in after the deadline";
 
 const UNORDERED: &str =

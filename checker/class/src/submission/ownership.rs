@@ -15,9 +15,6 @@ use crate::time::{Moment, Round};
 use crate::unmatched::not_on_roster;
 use course::error::Result;
 
-/// How the members of a group are found whose folder has only the group's name.
-const BY_GROUP: &str = "group on the roster";
-
 /// In place of a student, it says that a hand-in is not to be graded.
 pub const NOBODY: &str = "-";
 
@@ -44,6 +41,8 @@ pub struct Ownership {
     pub place: Option<String>,
     /// How its students were found.
     pub how: String,
+    /// Whether they are, beyond doubt, the members of a group whose folder has only its name.
+    is_by_group: bool,
     /// How it was matched, as whom and with whom, if the instructor should see that.
     pub weak: Option<(Fit, String, String)>,
     /// Why it may be someone else's, or why it is nobody's.
@@ -136,6 +135,7 @@ impl Ownership {
                 .then(|| "nothing says whose it is".to_owned()),
             hand_in,
             place: None,
+            is_by_group: false,
             weak: None,
             shares: Vec::new(),
             is_skipped: false,
@@ -164,7 +164,8 @@ impl Ownership {
                 .map(|sender| register.group(&sender.name))
                 .unwrap_or_default();
             if !group.is_empty() && register.enrolled.is_current {
-                entry.how = BY_GROUP.to_owned();
+                entry.how = "group on the roster".to_owned();
+                entry.is_by_group = true;
                 entry
                     .shares
                     .extend(group.into_iter().map(|member| share(member, None)));
@@ -199,6 +200,7 @@ impl Ownership {
                 entry.weak = Some((Fit::Id, claim.name.clone(), row.clone()));
             }
         }
+        entry.is_by_group &= entry.doubt.is_none() && hint.is_none() && entry.weak.is_none();
         entry.how = match (entry.doubt.as_ref().or(hint.as_ref()), &entry.weak) {
             (Some(doubt), _) => format!("check: {doubt}"),
             (_, Some((fit, _, whom))) => format!("{}: {whom}", fit.words()),
@@ -266,6 +268,7 @@ impl Ownership {
         }
         if is_changed || self.shares.len() != detected.len() || self.is_skipped {
             (self.is_changed, self.weak, self.how) = (true, guessed, "your choice".to_owned());
+            self.is_by_group = false;
             let is_listed = !register.enrolled.all.is_empty();
             self.doubt = is_new
                 .first()
@@ -334,10 +337,7 @@ impl Ownership {
     pub(super) fn attempt(&self, share: &Share, is_alone: bool) -> Attempt {
         let first = self.hand_in.authors.first();
         // A group's folder stands for all its members.
-        let feedback = share
-            .author
-            .as_ref()
-            .or(first.filter(|_| self.how == BY_GROUP));
+        let feedback = share.author.as_ref().or(first.filter(|_| self.is_by_group));
         let sender = share
             .author
             .as_ref()

@@ -12,7 +12,10 @@ fn uploads(office: &Office) -> BTreeMap<String, String> {
     let mut archive = zip::ZipArchive::new(file).unwrap();
     let page = |index| {
         let file = archive.by_index(index).ok()?;
-        Some((file.name().unwrap().into_owned(), read_to_string(file).unwrap()))
+        Some((
+            file.name().unwrap().into_owned(),
+            read_to_string(file).unwrap(),
+        ))
     };
     (0..).map_while(page).collect()
 }

@@ -1,7 +1,7 @@
 //! Finds a chapter by what the book calls it: its number or its title.
 
 use crate::book::contents;
-use crate::error::{Error, Result};
+use crate::error::{Error, NotFound, Result};
 use crate::model::{Chapter, Course};
 
 /// The chapter for `3`, `chapter 3`, `living` or `3. Partitions`. `None` if `name` is neither a
@@ -35,16 +35,18 @@ pub fn as_in_book<'c>(course: &'c Course, name: &str) -> Result<Option<&'c Chapt
         return Ok(Some(exact.1));
     }
 
-    let name = name.escape_debug();
     match found[..] {
         [(_, chapter)] => Ok(Some(chapter)),
         [] if number.is_none() => Ok(None),
-        [] => Err(Error::Usage(format!(
-            "there is no chapter `{name}`\nThe chapters are:{}",
-            listed(&chapters)
-        ))),
+        [] => Err(Error::NotFound(NotFound {
+            what: "chapter".to_owned(),
+            name: name.to_owned(),
+            suggestion: None,
+            advice: format!("The chapters are:{}", listed(&chapters)),
+        })),
         _ => Err(Error::Usage(format!(
-            "`{name}` matches several chapters:{}\nType more of the title, or the number.",
+            "`{}` matches several chapters:{}\nType more of the title, or the number.",
+            name.escape_debug(),
             listed(&found)
         ))),
     }

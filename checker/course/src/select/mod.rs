@@ -5,7 +5,7 @@ mod chapter;
 use std::path::{Path, PathBuf};
 
 use crate::diagnostics::problem::closest;
-use crate::error::{Error, Result};
+use crate::error::{Error, NotFound, Result};
 use crate::model::{Chapter, Course, Exercise, Scenario};
 use crate::paths::forward_slashes;
 
@@ -39,10 +39,12 @@ pub fn select_either<'c>(course: &'c Course, name: &str) -> Result<Either<'c>> {
     }
     match closest(name, chapters()) {
         Some(close) if !exercises().any(fits) && closest(name, exercises()).is_none() => {
-            let name = name.escape_debug();
-            Err(Error::Usage(format!(
-                "there is no exercise `{name}`; did you mean the chapter `{close}`?\n{LIST}"
-            )))
+            Err(Error::NotFound(NotFound {
+                what: "exercise".to_owned(),
+                name: name.to_owned(),
+                suggestion: Some(format!("the chapter `{close}`")),
+                advice: LIST.to_owned(),
+            }))
         }
         _ => Err(error),
     }
@@ -197,7 +199,7 @@ pub fn find(what: &str, name: &str, known: &[&str], advice: &str) -> Result<usiz
     let fitting: Vec<usize> = (0..known.len()).filter(fits).collect();
     match fitting.as_slice() {
         [index] => Ok(*index),
-        [] => Err(Error::Usage(nothing(what, name, known, advice))),
+        [] => Err(Error::NotFound(nothing(what, name, known, advice))),
         _ => {
             let lines: String = fitting
                 .iter()
@@ -210,14 +212,13 @@ pub fn find(what: &str, name: &str, known: &[&str], advice: &str) -> Result<usiz
     }
 }
 
-fn nothing(what: &str, name: &str, known: &[&str], advice: &str) -> String {
-    let name_shown = name.escape_debug();
+fn nothing(what: &str, name: &str, known: &[&str], advice: &str) -> NotFound {
     let close = closest(name, known.iter().copied()).or_else(|| closest_beginning(name, known));
-    match close {
-        Some(close) => {
-            format!("there is no {what} `{name_shown}`; did you mean `{close}`?\n{advice}")
-        }
-        None => format!("there is no {what} `{name_shown}`\n{advice}"),
+    NotFound {
+        what: what.to_owned(),
+        name: name.to_owned(),
+        suggestion: close.map(|close| format!("`{close}`")),
+        advice: advice.to_owned(),
     }
 }
 

@@ -8,6 +8,7 @@ use std::process::Command;
 
 use tokio::io::AsyncRead;
 
+use super::activity::Activity;
 use super::clock::BuildStart;
 use super::config::{remove_wrappers, tool};
 use super::freshness::{self, Freshness};
@@ -66,18 +67,18 @@ pub(crate) struct LockedBuild {
 
 /// Runs cargo and collects its output. Every artifact in it was made from the current contents of its sources.
 ///
-/// Calls `on_progress` with what cargo is doing, such as `Compiling serde v1.0.229`.
+/// Calls `on_progress` with what cargo is doing.
 ///
 /// # Errors
 /// If cargo cannot be started, or an outdated file cannot be removed. A failed build is not an error.
-pub async fn call(call: Call<'_>, on_progress: &dyn Fn(String)) -> Result<Output> {
+pub async fn call(call: Call<'_>, on_progress: &dyn Fn(Activity)) -> Result<Output> {
     Ok(call_locked(call, on_progress).await?.output)
 }
 
 /// Like [`call`], and keeps the lock.
 pub(crate) async fn call_locked(
     call: Call<'_>,
-    on_progress: &dyn Fn(String),
+    on_progress: &dyn Fn(Activity),
 ) -> Result<LockedBuild> {
     let lock = BuildLock::take(BuildLock::path_for(call.root), on_progress).await;
     let freshness = Freshness::new(call.root, call.workspace());
@@ -120,7 +121,7 @@ pub(crate) async fn call_locked(
 async fn call_once(
     call: &Call<'_>,
     lock: &BuildLock,
-    on_progress: &dyn Fn(String),
+    on_progress: &dyn Fn(Activity),
 ) -> Result<Output> {
     let mut command = Command::new(tool("cargo"));
     remove_wrappers(&mut command, call.root);
@@ -148,7 +149,7 @@ async fn call_once(
     let (_, _, status) = tokio::join!(
         each_line(stdout, |line| output.take_in(line)),
         each_line(stderr, |line| {
-            if let Some(doing) = progress(line) {
+            if let Some(doing) = Activity::parse(line) {
                 on_progress(doing);
             }
             said.push_str(line);
@@ -181,22 +182,6 @@ async fn each_line(mut from: Option<impl AsyncRead + Unpin>, mut take_in: impl F
     }
 }
 
-/// What cargo is doing, if `line` is a progress line worth showing.
-fn progress(line: &str) -> Option<String> {
-    let line = line.trim();
-    let verb = line.split(' ').next()?;
-    let shown = [
-        "Compiling",
-        "Downloading",
-        "Downloaded",
-        "Updating",
-        "Blocking",
-    ]
-    .contains(&verb);
-    // `Compiling request-reply v0.1.0 (/somewhere/deep)`: leave out the path.
-    shown.then(|| line.split(" (").next().unwrap_or(line).to_owned())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -208,19 +193,5 @@ mod tests {
         let read = each_line(Some(text.as_bytes()), |line| lines.push(line.to_owned()));
         crate::processes::block_on(read).unwrap();
         assert!(text.lines().eq(&lines));
-    }
-
-    #[test]
-    fn only_what_a_reader_waits_for_is_progress() {
-        assert_eq!(
-            progress("   Compiling a v0.1.0 (/x)").as_deref(),
-            Some("Compiling a v0.1.0")
-        );
-        assert_eq!(
-            progress("    Blocking waiting for file lock on build directory").as_deref(),
-            Some("Blocking waiting for file lock on build directory")
-        );
-        assert_eq!(progress("    Finished `test` profile"), None);
-        assert_eq!(progress("warning: unused"), None);
     }
 }

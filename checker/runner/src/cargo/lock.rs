@@ -9,15 +9,13 @@ use std::time::Duration;
 
 use tokio::time::sleep;
 
+use super::Activity;
 use super::Folders;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// A canceled compiler needs a moment to end, which is not worth a message.
 const SILENT_POLLS: u32 = 40;
-
-/// The words that cargo uses for the same wait.
-const WAITING: &str = "Blocking waiting for file lock on build directory";
 
 /// The lock, until it is dropped. Where the file cannot be created or locked, builds go on without it.
 pub struct BuildLock {
@@ -33,7 +31,7 @@ impl BuildLock {
     }
 
     /// Waits until the lock is free. Can be canceled.
-    pub async fn take(path: PathBuf, on_progress: &dyn Fn(String)) -> BuildLock {
+    pub async fn take(path: PathBuf, on_progress: &dyn Fn(Activity)) -> BuildLock {
         let _ = path.parent().map(fs::create_dir_all);
         let mut options = File::options();
         let file = options
@@ -47,7 +45,7 @@ impl BuildLock {
         while let Some(Err(TryLockError::WouldBlock)) = file.as_ref().map(File::try_lock) {
             polls += 1;
             if polls == SILENT_POLLS {
-                on_progress(WAITING.to_owned());
+                on_progress(Activity::WaitingForAnotherBuild);
             }
             sleep(POLL_INTERVAL).await;
         }

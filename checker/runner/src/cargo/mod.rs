@@ -1,5 +1,6 @@
 //! Runs cargo and reads the messages of cargo and the compiler.
 
+mod activity;
 mod call;
 mod clock;
 mod compiler_crash;
@@ -16,6 +17,7 @@ mod snapshot;
 
 use std::path::{Path, PathBuf};
 
+pub use activity::Activity;
 pub use call::{Call, call};
 pub(crate) use call::{LockedBuild, call_locked};
 pub(crate) use clock::BuildStart;

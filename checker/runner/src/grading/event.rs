@@ -1,13 +1,14 @@
 //! Events during the grading of an exercise.
 
 use super::outcome::ScenarioResult;
+use crate::cargo::Activity;
 pub use course::recordings::record::Reached;
 
 /// An event to show until there is a result.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// What cargo is doing, such as `Compiling serde v1.0.229`.
-    Cargo(String),
+    /// What the build is doing.
+    Cargo(Activity),
     /// The suite is built, and its scenarios start.
     Built {
         /// The number of scenarios.
@@ -36,16 +37,4 @@ pub enum Event {
         /// Its index among the requested scenarios.
         scenario: usize,
     },
-}
-
-impl Event {
-    /// Whether cargo begins to compile the simulator, which takes far longer than an exercise.
-    pub fn starts_the_simulator_build(&self) -> bool {
-        matches!(self, Event::Cargo(doing) if doing.starts_with("Compiling simulator "))
-    }
-
-    /// Whether cargo waits, because another cargo is building in the same folder.
-    pub fn waits_for_another_build(&self) -> bool {
-        matches!(self, Event::Cargo(doing) if doing.starts_with("Blocking ") && doing.ends_with(" directory"))
-    }
 }

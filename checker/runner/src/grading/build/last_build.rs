@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::inputs::{compilers, configuration, dep_info_file, manifests};
 use super::{Build, command, suite_copy, warnings};
 use crate::cache::{Entry, Key};
-use crate::cargo::{BuildLock, CARGO_LOCKS, DepInfo, LockedBuild, Snapshot, Warning};
+use crate::cargo::{Activity, BuildLock, CARGO_LOCKS, DepInfo, LockedBuild, Snapshot, Warning};
 use crate::cargo::{BuildStart, build_folder_of, compiler_errors, forget_fingerprint};
 use crate::grading::event::Event;
 use crate::interface::CompileErrors;
@@ -181,7 +181,7 @@ impl<'a> LastBuild<'a> {
             return None;
         }
 
-        on_progress(format!("Compiling {}", self.package));
+        on_progress(Activity::Other(format!("Compiling {}", self.package)));
         self.compile(record, color, &lock).await
     }
 

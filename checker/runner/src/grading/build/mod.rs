@@ -21,7 +21,7 @@ use tokio::sync::Notify;
 
 use self::last_build::LastBuild;
 use super::event::Event;
-use crate::cargo::{Call, LockedBuild, Severity, call_locked};
+use crate::cargo::{Activity, Call, LockedBuild, Severity, call_locked};
 use crate::interface::{Advice, CompileErrors};
 use course::error::{BuildErrors, Result};
 
@@ -69,7 +69,7 @@ async fn build_unless_simulator_is_due(
     // Only cargo knows what is up to date, so let it begin, and cancel it if necessary.
     let is_due = Notify::new();
     let watch_for_simulator = |event: Event| {
-        if event.starts_the_simulator_build() && optimizer::is_configured(root) {
+        if event == Event::Cargo(Activity::CompilingSimulator) && optimizer::is_configured(root) {
             is_due.notify_one();
         }
         on_event(event);

@@ -16,6 +16,7 @@ use tokio::time::sleep;
 use toml_edit::DocumentMut;
 
 use super::wrapper;
+use crate::cargo::Activity;
 use crate::grading::event::Event;
 use crate::processes::block_on;
 
@@ -101,7 +102,7 @@ pub async fn optimize(root: &Path, on_event: &dyn Fn(Event)) {
 /// Returns when no checker is optimizing the simulator.
 pub async fn wait(root: &Path, on_event: &dyn Fn(Event)) {
     if is_running(root) {
-        on_event(Event::Cargo(WAITING.to_owned()));
+        on_event(Event::Cargo(Activity::Other(WAITING.to_owned())));
     }
     while is_running(root) {
         sleep(POLL_INTERVAL).await;
