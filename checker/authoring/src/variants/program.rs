@@ -6,7 +6,6 @@ use std::slice;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use formats::analysis::Analysis;
 use tokio::time::timeout;
 
 use super::batch::Seat;
@@ -180,19 +179,6 @@ impl<'c> Program<'c> {
         Ok(runs)
     }
 
-    /// Analyzes one of its failures, as watch mode would.
-    ///
-    /// # Errors
-    /// If the reader interrupts it.
-    pub fn analyze(&self, failure: &ScenarioResult) -> Result<Analysis> {
-        block_on(grader::analyze(
-            &self.executable,
-            self.variant.exercise,
-            failure,
-            &self.options,
-        ))
-    }
-
     /// Like [`Program::run`], for one scenario.
     ///
     /// # Errors
@@ -208,21 +194,8 @@ impl<'c> Program<'c> {
             .result)
     }
 
-    /// Whether a scenario's own runs pass on the usual seeds, with this patience. `None` if that is not known after `limit`.
-    ///
-    /// # Errors
-    /// If the reader interrupts it.
-    pub fn passes(
-        &self,
-        scenario: &Scenario,
-        patience: Duration,
-        limit: Duration,
-    ) -> Result<Option<bool>> {
-        let run = self.run_own_within(scenario, patience, limit)?;
-        Ok(run.as_ref().map(ScenarioRun::has_passed))
-    }
-
-    /// Like [`Program::passes`], but returns the unshrunk result.
+    /// The unshrunk result of a scenario's own runs on the usual seeds, with this patience. `None`
+    /// if it is not known after `limit`.
     pub(crate) fn run_own_within(
         &self,
         scenario: &Scenario,

@@ -132,7 +132,7 @@ fn foresee_unmatched(
     let exercises = finder.ids();
     let would_be_withdrawn = |line: &Line| {
         let work = || gradebook::kept(term.folder, line.basis.file.as_ref()?);
-        exercises.contains(&&*line.exercise) && discovered.is_work_misplaced(line, work)
+        exercises.contains(&&*line.exercise) && discovered.is_misplaced(line, work)
     };
 
     let mut cells = BTreeMap::new();

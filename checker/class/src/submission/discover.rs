@@ -156,13 +156,8 @@ impl Submissions {
         corrected.map(Ownership::path).collect()
     }
 
-    /// Whether a line of the gradebook is for a hand-in that is now someone else's, or nobody's. `code` is what was graded.
-    pub fn is_misplaced(&self, line: &Line, code: impl Fn() -> Option<String>) -> bool {
-        self.is_work_misplaced(line, || code().map(Work::from))
-    }
-
-    /// The same, given all files that were graded. Two students' main files can be equal if they only declare modules.
-    pub(crate) fn is_work_misplaced(&self, line: &Line, work: impl Fn() -> Option<Work>) -> bool {
+    /// Whether a line of the gradebook is for a hand-in that is now someone else's, or nobody's. `work` is what was graded.
+    pub fn is_misplaced(&self, line: &Line, work: impl Fn() -> Option<Work>) -> bool {
         let Some(origin) = &line.origin else {
             return false;
         };

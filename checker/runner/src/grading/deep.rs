@@ -2,14 +2,11 @@
 
 use std::cell::{Cell, RefCell};
 use std::path::Path;
-use std::time::Duration;
 
 use tokio::sync::mpsc::unbounded_channel;
-use tokio::time::timeout;
 
 use super::extended_search::run_all;
 use super::{Event, Options, ScenarioResult, assertions, fresh_secret};
-use crate::processes::block_on;
 use course::error::Result;
 use course::model::Scenario;
 
@@ -37,24 +34,6 @@ pub fn round(options: &mut Options, secret: &str) {
     options.is_thorough = true;
     // A suite that is told not to shrink is not thorough.
     options.shrinks = true;
-}
-
-/// Runs rounds of a built suite in the folder `cwd`, until a scenario fails or `limit` has passed.
-///
-/// # Errors
-/// If the reader interrupts it, or if the system has no random numbers.
-pub fn search(
-    suite: &Path,
-    cwd: &Path,
-    scenarios: &[Scenario],
-    options: &Options,
-    limit: Duration,
-    on_depth: &dyn Fn(Depth),
-) -> Result<Option<DeepFailure>> {
-    let rounds = until_failure(suite, cwd, scenarios, options, on_depth);
-    block_on(async { timeout(limit, rounds).await })?
-        .ok()
-        .transpose()
 }
 
 /// Runs rounds until a scenario fails. Dropping the future ends the search. With

@@ -115,7 +115,7 @@ fn withdraw_misplaced(book: &mut Gradebook, class: &Class, secret: &Secret) -> V
     let exercises = class.finder.ids();
     let is_misplaced = |line: &&Line| {
         let work = || gradebook::kept(&book.folder, line.basis.file.as_ref()?);
-        exercises.contains(&&*line.exercise) && class.discovered.is_work_misplaced(line, work)
+        exercises.contains(&&*line.exercise) && class.discovered.is_misplaced(line, work)
     };
     let misplaced: Vec<Line> = book.lines().filter(is_misplaced).cloned().collect();
 

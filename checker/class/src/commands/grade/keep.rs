@@ -25,7 +25,7 @@ pub fn forget_misplaced(archive: &mut Archive, book: &Gradebook, class: &Class) 
             result.basis.file = attempt.digest().map(str::to_owned);
             class
                 .discovered
-                .is_work_misplaced(&result, || attempt.work(&book.folder))
+                .is_misplaced(&result, || attempt.work(&book.folder))
         };
 
         let attempts = archive.attempts_mut(&line.student, &line.exercise);
