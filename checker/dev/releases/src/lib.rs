@@ -1,18 +1,15 @@
 //! What the tests of releases share: the released commits, their files, and today's programs.
 
-pub mod commands;
 pub mod decisions;
-pub mod source;
 pub mod term;
-pub mod values;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{fs, io};
 
-// Only the tests use these. They are not dev-dependencies, so that `add-release` shares the checker's build.
+// Only the tests use this. It is not a dev-dependency, so that `add-release` shares the checker's
+// build.
 use checker as _;
-use consistency as _;
 use course::model::Course;
 use serde_json::Value;
 use tempfile::TempDir;
@@ -29,31 +26,25 @@ pub const RELEASES: [&str; 8] = [
     "3d876aa", // 0.1.7
 ];
 
+/// The release whose documented programs must still work.
+pub const LAST_RELEASE: &str = RELEASES[RELEASES.len() - 1];
+
 /// The first release whose points and hidden seeds must stay.
 pub const GRADING_SINCE: &str = "ede3515";
 
-/// The first release with fixtures of its defaults, a term's gradebook, an export and an update.
+/// The first release with fixtures of a term's gradebook, an export and an update.
 pub const ALL_FIXTURES_SINCE: &str = "b1a9991";
 
 /// The first release whose gradebooks have an `attempts.json`.
 pub const ATTEMPTS_SINCE: &str = "88bfe04";
 
+/// The first release with fixtures of a server's folders, a submission, a backup, a remembered
+/// selection, and the originals of supplied files.
+pub const WORK_FILES_SINCE: &str = "3d876aa";
+
 /// This release and all later ones.
 pub fn since(first: &str) -> &'static [&'static str] {
     &RELEASES[RELEASES.iter().position(|it| *it == first).unwrap()..]
-}
-
-/// Fails unless `accepted-changes.txt` lists each of these differences from a release.
-pub fn assert_accepted(release: &str, mut changes: Vec<String>) {
-    let name = "checker/dev/releases/accepted-changes.txt";
-    let accepted = fs::read_to_string(root().join(name)).unwrap();
-    changes.retain(|change| !accepted.lines().any(|line| line == change));
-    assert!(
-        changes.is_empty(),
-        "These defaults of {release} have changed. Restore them. If no user can depend on one, add its line \
-         to {name}, with the reason.\n{}",
-        changes.join("\n")
-    );
 }
 
 /// The folder of this project.

@@ -13,7 +13,10 @@ use class::ledger::{JOURNAL, Ledger};
 use class::line::Line;
 use class::seal::{Secret, digest};
 use class::{gradebook, merge};
-use releases::{ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, fixture, released, show, since, term};
+use releases::{
+    ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, WORK_FILES_SINCE, fixture, released, show, since,
+    term,
+};
 
 fn secret() -> Secret {
     Secret::read(&fixture(".", "secret")).unwrap()
@@ -23,6 +26,27 @@ fn lines(release: &str) -> Vec<Line> {
     let lines = merge::read(&fixture(release, "grades.jsonl"), &secret()).unwrap();
     assert_eq!(lines.len(), 2);
     lines
+}
+
+/// A seal is computed by serializing the line again, so this fails if a field moves.
+#[test]
+fn the_seals_of_every_release_verify() {
+    let results = [
+        ("grades.jsonl", &RELEASES[..]),
+        ("term/grades.jsonl", since(ALL_FIXTURES_SINCE)),
+        ("decided/grades.jsonl", since(WORK_FILES_SINCE)),
+    ];
+    for (name, releases) in results {
+        for release in releases {
+            let lines = gradebook::read_lines(&fixture(release, name)).unwrap();
+            assert!(!lines.is_empty());
+            for mut line in lines {
+                assert!(secret().has_sealed(&line), "{name} of {release}");
+                line.points += 1;
+                assert!(!secret().has_sealed(&line), "{name} of {release}");
+            }
+        }
+    }
 }
 
 #[test]

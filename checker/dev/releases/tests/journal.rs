@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use checker::update::{Journal, Record};
-use releases::{ALL_FIXTURES_SINCE, fixture, keeps, since, write};
+use releases::{ALL_FIXTURES_SINCE, WORK_FILES_SINCE, fixture, keeps, since, write};
 use serde_json::{Value, json};
 
 #[test]
@@ -35,6 +35,11 @@ fn an_interrupted_update_is_finished_and_its_files_open_whole() {
             ["new"; 3]
         );
         assert!(!root.join("removed.md").exists());
+        if since(WORK_FILES_SINCE).contains(release) {
+            let told = journal.summary.text(root);
+            assert!(told.contains("Marked book/src/exam.md"), "{told}");
+            assert!(text("book/src/SUMMARY.md").contains("<!-- private -->"));
+        }
         assert_eq!(
             text(".faultline/backups/update-1/edited.md"),
             "the reader's"

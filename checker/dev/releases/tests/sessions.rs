@@ -1,103 +1,18 @@
 //! Today's programs, used as readers and instructors used a release, and with the files that they kept.
 #![cfg(unix)]
 
+mod desk;
+
 use std::collections::BTreeSet;
-use std::fs::{self, File};
-use std::os::unix::fs::symlink;
-use std::path::{Path, PathBuf};
+use std::fs;
 use std::process::Command;
 
+use desk::{Desk, ID, text};
 use releases::{
-    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, GRADING_SINCE, RELEASES, decisions, fixture, program, root,
-    show, since, term,
+    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, GRADING_SINCE, LAST_RELEASE, RELEASES, decisions, fixture,
+    program, show, since, term,
 };
 use serde_json::Value;
-use toml_edit::{Array, DocumentMut, value};
-
-const ID: &str = "request-reply";
-
-const COURSE: &str = r#"format = 1
-title = "Released"
-
-[[chapter]]
-id = "released"
-title = "Released"
-exercises = ["request-reply"]
-"#;
-
-/// A course with one of today's exercises. It shares the project's target folder, and so the compiled simulator. Its
-/// chapter has another name, because cargo would otherwise confuse the exercise with the project's own.
-struct Desk {
-    folder: PathBuf,
-    _lock: File,
-}
-
-impl Desk {
-    fn new() -> Desk {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("releases-desk");
-        let lock = File::create(folder.with_extension("lock")).unwrap();
-        lock.lock().unwrap();
-        let _ = fs::remove_dir_all(&folder);
-        let desk = Desk {
-            folder,
-            _lock: lock,
-        };
-        let mut manifest: DocumentMut = text(root().join("Cargo.toml")).parse().unwrap();
-        for key in ["members", "default-members"] {
-            manifest["workspace"][key] = value(Array::from_iter(["exercises/*/*"]));
-        }
-        desk.write("Cargo.toml", &manifest.to_string());
-        desk.write("Cargo.lock", &text(root().join("Cargo.lock")));
-        desk.write("course.toml", COURSE);
-        symlink(root().join("checker"), desk.folder.join("checker")).unwrap();
-        let exercise = root().join("exercises/why-distribute").join(ID);
-        for file in [
-            "Cargo.toml",
-            "exercise.toml",
-            "src/api.rs",
-            "src/lib.rs",
-            "tests/grade.rs",
-        ] {
-            let copy = format!("exercises/released/{ID}/{file}");
-            desk.write(&copy, &text(exercise.join(file)));
-        }
-        desk
-    }
-
-    fn write(&self, name: &str, contents: &str) {
-        let path = self.folder.join(name);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, contents).unwrap();
-    }
-
-    fn edit(&self, code: &str) {
-        self.write(&format!("exercises/released/{ID}/src/lib.rs"), code);
-    }
-
-    /// The exit code, and all that the command prints.
-    fn output(&self, mut command: Command, arguments: &str) -> (i32, String) {
-        let target = Path::new(env!("CARGO_TARGET_TMPDIR")).parent().unwrap();
-        command
-            .current_dir(&self.folder)
-            .env("CARGO_TARGET_DIR", target);
-        let output = command.args(arguments.split(' ')).output().unwrap();
-        let printed = String::from_utf8([output.stdout, output.stderr].concat());
-        (output.status.code().unwrap(), printed.unwrap())
-    }
-
-    /// Runs `cargo checker` with these arguments, expects this exit code, and returns what it prints.
-    fn run(&self, arguments: &str, expected: i32) -> String {
-        let is_grading = arguments.starts_with("grade");
-        let package = if is_grading { "class" } else { "checker" };
-        let (code, printed) = self.output(program(package), arguments);
-        assert_eq!(code, expected, "{arguments}\n{printed}");
-        printed
-    }
-}
-
-fn text(path: PathBuf) -> String {
-    fs::read_to_string(path).unwrap()
-}
 
 fn stored(release: &str, name: &str) -> String {
     text(fixture(release, name))
@@ -147,18 +62,14 @@ fn reports_keep_their_fields_and_commands_their_exit_codes() {
     let desk = Desk::new();
     let check = |name: &str, code| {
         let report = desk.run("run request-reply --format json", code);
-        for release in RELEASES {
-            assert_fields(&report, release, name);
-        }
+        assert_fields(&report, LAST_RELEASE, name);
     };
     check("stub.json", 1);
     desk.edit("not Rust");
     check("malformed.json", 3);
-    desk.edit(&stored(RELEASES[0], "submission.rs"));
+    desk.edit(&stored(LAST_RELEASE, "submission.rs"));
     check("broken.json", 1);
-    let solution = format!("solutions/why-distribute/{ID}/src/lib.rs");
-    // Unlike a solution, a reader's file lies beside its contract.
-    desk.edit(&show(RELEASES[0], &solution).replace("#[path", "// #[path"));
+    desk.edit(&term::solution(LAST_RELEASE, ID));
     desk.run("run request-reply", 0);
     desk.run("run no-such-exercise", 2);
     desk.write("course.toml", "not TOML");
@@ -243,48 +154,26 @@ fn assert_suspect(scenario: &Value) {
 #[test]
 fn the_same_exercise_and_code_give_the_same_values() {
     let desk = Desk::new();
-    for release in RELEASES {
-        let folder = format!("exercises/why-distribute/{ID}");
-        for file in releases::files(release, &folder) {
-            desk.write(
-                &file.replace("why-distribute", "released"),
-                &show(release, &file),
-            );
-        }
-        let check = |name, code| {
-            assert_values(
-                &desk.run("run request-reply --format json", code),
-                release,
-                name,
-            );
-        };
-        check("stub.json", 1);
-        desk.edit("not Rust");
-        check("malformed.json", 3);
-        desk.edit(&stored(release, "submission.rs"));
-        check("broken.json", 1);
-    }
-}
-
-#[test]
-fn an_outdated_suite_or_contract_is_not_blamed_on_the_reader() {
-    let outdated = "fn old(it: &simulator::trace::TraceEvent) {
-        let simulator::trace::TraceEvent {
-            at, node, what, state,
-        } = it;
-    }";
-    for file in ["tests/grade.rs", "src/api.rs", "src/lib.rs"] {
-        let desk = Desk::new();
-        let file = format!("exercises/released/{ID}/{file}");
-        desk.write(&file, &(text(desk.folder.join(&file)) + outdated));
-        let printed = desk.run("run request-reply --color always", 3);
-        assert!(
-            printed.contains("with     TraceEvent { timers: _, gap: _,"),
-            "{printed}"
+    let release = LAST_RELEASE;
+    let folder = format!("exercises/why-distribute/{ID}");
+    for file in releases::files(release, &folder) {
+        desk.write(
+            &file.replace("why-distribute", "released"),
+            &show(release, &file),
         );
-        assert!(printed.contains(&format!("Edit {file}")), "{printed}");
-        assert!(!printed.contains("checker reset"), "{printed}");
     }
+    let check = |name, code| {
+        assert_values(
+            &desk.run("run request-reply --format json", code),
+            release,
+            name,
+        );
+    };
+    check("stub.json", 1);
+    desk.edit("not Rust");
+    check("malformed.json", 3);
+    desk.edit(&stored(release, "submission.rs"));
+    check("broken.json", 1);
 }
 
 #[test]

@@ -1,21 +1,32 @@
 //! Uses a release as readers and instructors do, and keeps the files that it writes.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use releases::{
-    ALL_FIXTURES_SINCE, ATTEMPTS_SINCE, RELEASES, SHARED_FIXTURES, decisions, fixture, program_in,
-    root, run, term, write,
-};
+use releases::{RELEASES, SHARED_FIXTURES, decisions, fixture, program_in, root, run, term, write};
 use runner::cargo::tool;
 use tempfile::TempDir;
 use walkdir::WalkDir;
 
-use crate::{Result, git, update};
+use crate::{Result, git, server, update};
 
 const CODE: &str = "exercises/why-distribute/request-reply/src/lib.rs";
+const DATABASE: &str = "exercises/why-distribute/database/src/lib.rs";
+
+/// What the steps add to the clone, apart from its builds.
+const LEFTOVERS: [&str; 5] = [
+    ".faultline",
+    "exercises",
+    "export.toml",
+    "target/live",
+    server::PACKAGE,
+];
+
+/// The fixture that a step writes last, and the step.
+type Step<'a> = (&'static str, fn(&Release<'a>) -> Result);
 
 struct Release<'a> {
     clone: &'a Path,
@@ -26,11 +37,6 @@ struct Release<'a> {
 
 /// Writes the fixtures that the release in `clone` does not have yet.
 pub fn write_all(clone: &Path, commit: &str) -> Result {
-    for folder in [".faultline", "target/live"].map(|name| clone.join(name)) {
-        if folder.exists() {
-            fs::remove_dir_all(folder)?;
-        }
-    }
     let checker = program_in(clone, "checker").get_program().to_owned();
     let release = Release {
         clone,
@@ -38,33 +44,42 @@ pub fn write_all(clone: &Path, commit: &str) -> Result {
         checker,
         scratch: tempfile::tempdir()?,
     };
-    let result = release.reader().and_then(|()| release.record());
-    git(clone, &["checkout", "--", CODE])?;
-    result?;
-    release.class()?;
-    if clone.join("checker/live").exists() {
-        release.live()?;
+    let steps: [Step; _] = [
+        ("progress.toml", Release::reader),
+        ("record.jsonl", Release::record),
+        ("gradescope.json", Release::class),
+        ("node.disk", Release::live),
+        ("server/n1/node.json", Release::server),
+        ("decided/grades.jsonl", Release::decisions),
+        ("term/written.json", Release::term),
+        ("export.toml", Release::export),
+        ("submission.zip", Release::submit),
+        ("backup.json", Release::back_up),
+        ("update.json", Release::update),
+    ];
+
+    restore(clone)?;
+    for (last_fixture, step) in steps {
+        if !fixture(commit, last_fixture).exists() {
+            let result = step(&release);
+            restore(clone)?;
+            result?;
+        }
     }
-    let is_since = |first| git(&root(), &["merge-base", "--is-ancestor", first, commit]).is_ok();
-    if is_since(decisions::SINCE) {
-        release.decisions()?;
-    }
-    if is_since(ALL_FIXTURES_SINCE) {
-        release.term()?;
-        release.export()?;
-        release.keep("update.json", &update::interrupted(&release.checker)?)?;
-    }
-    if is_since(ATTEMPTS_SINCE) {
-        let attempts = release.scratch.path().join("grades/attempts.json");
-        release.keep_file("term/attempts.json", &attempts)?;
-    }
+    Ok(())
+}
+
+/// Undoes what a step has done to the clone.
+fn restore(clone: &Path) -> Result {
+    git(clone, &["checkout", "--", "."])?;
+    git(clone, &[&["clean", "-dfx", "--"], &LEFTOVERS[..]].concat())?;
     Ok(())
 }
 
 /// The release that already stores this fixture with this text, if the two can share it.
 fn release_with(name: &str, text: &str) -> Option<&'static str> {
-    // Tests open `term` as a gradebook, so each release needs all of that folder.
-    if name.starts_with("term/") {
+    // Tests open these as folders, so each release needs all of their files.
+    if name.starts_with("term/") || name.starts_with("server/") {
         return None;
     }
     RELEASES.into_iter().find(|release| {
@@ -179,6 +194,7 @@ impl Release<'_> {
 
     /// The record of the first hidden seed that the reader's code fails.
     fn record(&self) -> Result {
+        fs::copy(fixture(self.commit, "submission.rs"), self.clone.join(CODE))?;
         for seed in 1..=50 {
             let record = self.scratch.path().join(format!("{seed}.jsonl"));
             let mut cargo = Command::new(tool("cargo"));
@@ -227,17 +243,25 @@ impl Release<'_> {
         self.keep("node.disk", &(records + &zeros))
     }
 
+    /// The data folders of an original node and of a replacement.
+    fn server(&self) -> Result {
+        let data = self.scratch.path().join("data");
+        server::write_data_folders(self.clone, &data)?;
+        for node in ["n0", "n1"] {
+            let files = ["disk", "history", "watermark"].map(|kind| format!("{node}.{kind}"));
+            for file in files.iter().map(String::as_str).chain(["node.json"]) {
+                self.keep_file(
+                    &format!("server/{node}/{file}"),
+                    &data.join(node).join(file),
+                )?;
+            }
+        }
+        Ok(())
+    }
+
     fn term(&self) -> Result {
         term::grade(|| self.checker(""), self.commit, self.scratch.path())?;
         let grades = self.scratch.path().join("grades");
-        for name in [
-            "grades.jsonl",
-            "grades.csv",
-            "roster.json",
-            "gradescope/ada.json",
-        ] {
-            self.keep_file(&format!("term/{name}"), &grades.join(name))?;
-        }
         for entry in fs::read_dir(grades.join("work"))? {
             let entry = entry?;
             self.keep_file(
@@ -245,13 +269,24 @@ impl Release<'_> {
                 &entry.path(),
             )?;
         }
+        for name in [
+            "attempts.json",
+            "grades.jsonl",
+            "grades.csv",
+            "roster.json",
+            "gradescope/ada.json",
+            "written.json",
+        ] {
+            self.keep_file(&format!("term/{name}"), &grades.join(name))?;
+        }
         Ok(())
     }
 
     fn decisions(&self) -> Result {
         let folder = self.scratch.path().join("decided");
         decisions::Class::new(|| self.checker(""), self.commit, &folder)?.decide()?;
-        for name in decisions::FILES.into_iter().chain(["grades.csv"]) {
+        let results = ["grades.csv", "grades.jsonl"];
+        for name in decisions::FILES.into_iter().chain(results) {
             self.keep_file(
                 &format!("decided/{name}"),
                 &folder.join("grades").join(name),
@@ -261,15 +296,64 @@ impl Release<'_> {
     }
 
     fn export(&self) -> Result {
-        let folder = self.scratch.path().join("students");
-        run(
-            self.checker("export --through request-reply --students")
-                .arg(&folder),
-            0,
-        )?;
+        let export = |options: &str, name: &str| -> Result<PathBuf> {
+            let folder = self.scratch.path().join(name);
+            let mut export = self.checker(&format!("export {options} --students"));
+            run(export.arg(&folder), 0)?;
+            Ok(folder)
+        };
+
+        let students = export("--exercise request-reply", "students")?;
+        let given = students.join("exercises/why-distribute/request-reply/given.json");
+        self.keep_file("given.json", &given)?;
         self.keep_file(
-            "given.json",
-            &folder.join("exercises/why-distribute/request-reply/given.json"),
+            "originals.json",
+            &students.join(".faultline-originals.json"),
+        )?;
+
+        export(
+            "--exercise raft-election --exercise raft-log --reveal raft-election \
+             --omit-design-folds --remember",
+            "remembered",
+        )?;
+        self.keep_file("export.toml", &self.clone.join("export.toml"))
+    }
+
+    /// Changes the database's stub, so that it counts as the reader's work.
+    fn start_database(&self) -> Result {
+        let main = self.clone.join(DATABASE);
+        write(&main, &(fs::read_to_string(&main)? + "\nmod mine {}\n"))?;
+        Ok(())
+    }
+
+    /// An archive with a `milestones.json`.
+    fn submit(&self) -> Result {
+        self.start_database()?;
+        let archive = self.scratch.path().join("submission.zip");
+        let mut submit = self.checker("submit database database-replicated --out");
+        run(submit.arg(&archive), 0)?;
+        fs::copy(archive, fixture(self.commit, "submission.zip"))?;
+        Ok(())
+    }
+
+    /// The files of a backup, as a JSON object. Cargo would take their folder for a package.
+    fn back_up(&self) -> Result {
+        self.start_database()?;
+        let adopt = "solution database --reveal --adopt leader --yes";
+        run(&mut self.checker(adopt), 0)?;
+
+        let backup = self.clone.join(".faultline/backups/database-1");
+        let mut files = BTreeMap::new();
+        for name in [".backup.json", "Cargo.toml", "src/api.rs", "src/lib.rs"] {
+            files.insert(name, fs::read_to_string(backup.join(name))?);
+        }
+        self.keep(
+            "backup.json",
+            &(serde_json::to_string_pretty(&files)? + "\n"),
         )
+    }
+
+    fn update(&self) -> Result {
+        self.keep("update.json", &update::interrupted(&self.checker)?)
     }
 }

@@ -41,18 +41,13 @@ pub fn extended(
     Ok(vec![
         (
             course::manifest::releases::FILE,
-            listed + &entry + &names(clone)?,
+            listed + &entry + &exercise_ids(clone)?,
         ),
         (library, code.replace(&old, &new)),
         inserted(
             "CHANGELOG.md",
             "## Unreleased",
             &format!("\n## {version}\n\nCommit `{commit}`, released on {date}."),
-        )?,
-        inserted(
-            "docs/compatibility.md",
-            &format!("| `{last}` |"),
-            &format!("| {version} | `{commit}` |"),
         )?,
     ])
 }
@@ -69,17 +64,12 @@ fn inserted(name: &'static str, marker: &str, new: &str) -> Result<(&'static str
     Ok((name, lines.join("\n") + "\n"))
 }
 
-/// The chapters, exercises and scenarios, as `releases.toml` lists them.
-fn names(clone: &Path) -> Result<String> {
+/// The rest of a release's entry in `releases.toml`, whose first comment explains the empty lists.
+fn exercise_ids(clone: &Path) -> Result<String> {
     let course = course::read(clone).map_err(|error| error.to_string())?;
-    let chapters: Vec<_> = course.chapters.iter().map(|it| &it.id).collect();
-    let mut text = format!("chapters = {chapters:?}\nexercises = [\n");
+    let mut text = "chapters = []\nexercises = [\n".to_owned();
     for exercise in course.exercises() {
-        let scenarios: Vec<_> = exercise.scenarios.iter().map(|it| &it.test).collect();
-        text += &format!(
-            "    {{ id = {:?}, scenarios = {scenarios:?} }},\n",
-            exercise.id
-        );
+        text += &format!("    {{ id = {:?}, scenarios = [] }},\n", exercise.id);
     }
     Ok(text + "]\n")
 }

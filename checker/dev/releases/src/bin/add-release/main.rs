@@ -2,6 +2,7 @@
 
 mod fixtures;
 mod lists;
+mod server;
 mod update;
 
 use std::path::{self, Path};
@@ -15,7 +16,7 @@ type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 const USAGE: &str = "\
 Usage: cargo xtask add-release COMMIT|CLONE [VERSION]
 
-CLONE is a scratch clone at the commit; its progress is deleted.
+CLONE is a scratch clone at the commit; its progress and its new exercise files are deleted.
 VERSION defaults to the version in the commit's Cargo.toml.";
 
 fn main() -> ExitCode {

@@ -12,6 +12,9 @@ use walkdir::WalkDir;
 
 use crate::{Result, git};
 
+const CONTENTS: &str = "book/src/SUMMARY.md";
+const EXAM: &str = "book/src/exam.md";
+
 /// The reader's files after the interruption, as a JSON object. As separate files, git would ignore `.faultline`.
 pub fn interrupted(checker: &OsStr) -> Result<String> {
     let scratch = tempfile::tempdir()?;
@@ -30,10 +33,17 @@ pub fn interrupted(checker: &OsStr) -> Result<String> {
     for name in ["stub.rs", "src/lib.rs"] {
         write(&origin.join("exercises/basics/first").join(name), "")?;
     }
+    write(&origin.join(CONTENTS), "- [Exam](exam.md)\n")?;
+    write(&origin.join(EXAM), "# Exam\n")?;
     publish(&origin, "old", ["untouched.md", "edited.md", "removed.md"])?;
     git(&top, &["clone", "origin", "reader"])?;
     write(&reader.join("edited.md"), "the reader's")?;
     git(&origin, &["rm", "removed.md"])?;
+
+    // The new version of the page would drop the mark, so the journal has a note about it.
+    write(&reader.join(EXAM), "<!-- private -->\n\n# Exam\n")?;
+    write(&origin.join(EXAM), "# The final exam\n")?;
+
     git(
         &origin,
         &["mv", "exercises/basics/first", "exercises/basics/renamed"],
