@@ -2,7 +2,8 @@
 
 use releases::RELEASES;
 
-use crate::folder::{Copy, Updater, copies};
+use crate::folder::{Copy, copies};
+use crate::updater::Updater;
 
 /// An exercise's id and chapter, and the chapter in which the instructor has used that id.
 type Namesake = (&'static str, &'static str, &'static str);

@@ -2,12 +2,11 @@
 
 use std::fs;
 
-use releases::{RELEASES, root, show};
+use releases::{LAST_RELEASE, RELEASES, root, show};
 
-use crate::folder::{Copy, Folder, Updater, copies};
+use crate::folder::{Copy, Folder, copies};
 use crate::term::{SUMMARY, add_page, question, route};
-
-const LATEST: &str = RELEASES[RELEASES.len() - 1];
+use crate::updater::Updater;
 
 #[track_caller]
 fn assert_has(text: &str, part: &str) {
@@ -66,7 +65,7 @@ fn an_exercise_that_was_added_to_0_1_2_keeps_its_place() {
 #[ignore = "needs git and the project's history"]
 fn every_name_that_both_have_added_stops_the_update_until_it_is_changed() {
     for copy in [Copy::Clone, Copy::Zip] {
-        let (_scratch, upstream, instructor) = copies(LATEST, copy);
+        let (_scratch, upstream, instructor) = copies(LAST_RELEASE, copy);
         for (folder, kind, chapter) in [
             (&instructor, "function", "cap"),
             (&upstream, "node", "replication"),
@@ -130,7 +129,7 @@ fn every_name_that_both_have_added_stops_the_update_until_it_is_changed() {
 #[test]
 #[ignore = "needs git and the project's history"]
 fn a_zip_from_between_two_releases_takes_a_page_that_was_retitled_since() {
-    let (_scratch, upstream, instructor) = copies(LATEST, Copy::Zip);
+    let (_scratch, upstream, instructor) = copies(LAST_RELEASE, Copy::Zip);
     for folder in [&instructor, &upstream] {
         add_page(folder, "cap", "history", "First.\nSecond.\nThird.");
     }
@@ -161,7 +160,7 @@ fn a_released_checker_that_replaces_an_exercise_does_not_succeed() {
 #[test]
 #[ignore = "needs git and the project's history"]
 fn exercises_that_an_earlier_update_has_unlisted_are_listed_again() {
-    let (_scratch, upstream, instructor) = copies(LATEST, Copy::Clone);
+    let (_scratch, upstream, instructor) = copies(LAST_RELEASE, Copy::Clone);
     instructor.author("new cap/mine --kind function");
     instructor.author("new storage/my-log --kind function --new-chapter Storage");
     instructor.git(&["checkout", "--", "course.toml", SUMMARY]);
@@ -177,7 +176,7 @@ fn exercises_that_an_earlier_update_has_unlisted_are_listed_again() {
 #[test]
 #[ignore = "needs git and the project's history"]
 fn a_route_follows_the_exercises_that_the_course_renames_or_removes() {
-    let (_scratch, upstream, instructor) = copies(LATEST, Copy::Clone);
+    let (_scratch, upstream, instructor) = copies(LAST_RELEASE, Copy::Clone);
     instructor.append(
         "course.toml",
         &route("mine", &["ask-again", "saga", "paxos"]),
@@ -200,7 +199,7 @@ fn a_route_follows_the_exercises_that_the_course_renames_or_removes() {
 #[test]
 #[ignore = "needs git and the project's history"]
 fn a_course_that_does_not_load_is_never_a_success() {
-    let (_scratch, upstream, instructor) = copies(LATEST, Copy::Clone);
+    let (_scratch, upstream, instructor) = copies(LAST_RELEASE, Copy::Clone);
     instructor.author("new cap/mine --kind function");
     instructor.replace("exercises/cap/mine/exercise.toml", "minutes", "minuets");
     for _ in 0..2 {
@@ -217,7 +216,7 @@ fn a_course_that_does_not_load_is_never_a_success() {
 #[test]
 #[ignore = "needs git and the project's history"]
 fn a_renamed_exercise_is_updated_until_the_instructor_edits_it() {
-    let (_scratch, upstream, instructor) = copies(LATEST, Copy::Clone);
+    let (_scratch, upstream, instructor) = copies(LAST_RELEASE, Copy::Clone);
     instructor.author("rename saga trips");
     instructor.author("rename outbox orders");
     let suite = |id| format!("exercises/challenges/{id}/tests/grade.rs");

@@ -1,29 +1,23 @@
 //! Real copies of the course, and the programs that run in them.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::{LazyLock, Mutex};
+use std::sync::LazyLock;
 
 use course::model::Course;
 use releases::{program, root, unpack};
 use tempfile::TempDir;
 
-static CHECKER: LazyLock<PathBuf> = LazyLock::new(|| program("checker").get_program().into());
+use crate::updater::{CHECKER, Updater};
+
 static AUTHORING: LazyLock<PathBuf> = LazyLock::new(|| program("authoring").get_program().into());
 
-/// Stands in for the cargo that `update` starts: today's checker loads the course, and grades nothing.
-static CARGO: LazyLock<PathBuf> = LazyLock::new(|| {
-    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("cargo-that-lists");
-    let script = format!("#!/bin/sh\nexec '{}' list >/dev/null\n", CHECKER.display());
-    let draft = path.with_extension("draft");
-    fs::write(&draft, script).unwrap();
-    fs::set_permissions(&draft, fs::Permissions::from_mode(0o755)).unwrap();
-    // A file that this process has open for writing cannot be run by a sibling test's fork.
-    assert_eq!(told(Command::new("cp").arg(draft).arg(&path)).0, 0);
-    path
+/// Today's checker loads the course, and grades nothing.
+static CARGO_THAT_LISTS: LazyLock<Cargo> = LazyLock::new(|| {
+    let script = format!("exec '{}' list >/dev/null", CHECKER.display());
+    Cargo::script("cargo-that-lists", &script)
 });
 
 static PREPROCESSOR: LazyLock<PathBuf> = LazyLock::new(|| {
@@ -41,36 +35,19 @@ pub enum Copy {
     Zip,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Updater {
-    Today,
-    Of(&'static str),
-}
+/// Stands in for the cargo with which `update` starts the new checker.
+pub struct Cargo(PathBuf);
 
-impl Updater {
-    fn program(self) -> PathBuf {
-        static BUILT: Mutex<BTreeMap<&str, PathBuf>> = Mutex::new(BTreeMap::new());
-        let Updater::Of(release) = self else {
-            return CHECKER.clone();
-        };
-        let mut built = BUILT.lock().unwrap();
-        built
-            .entry(release)
-            .or_insert_with(|| build(release))
-            .clone()
+impl Cargo {
+    pub fn script(name: &str, commands: &str) -> Cargo {
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+        let draft = path.with_extension("draft");
+        fs::write(&draft, format!("#!/bin/sh\n{commands}\n")).unwrap();
+        fs::set_permissions(&draft, fs::Permissions::from_mode(0o755)).unwrap();
+        // A file that this process has open for writing cannot be run by a sibling test's fork.
+        succeeding(Command::new("cp").arg(draft).arg(&path));
+        Cargo(path)
     }
-}
-
-fn build(release: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("release-{release}"));
-    if !folder.join("course.toml").exists() {
-        unpack(release, &[], &folder);
-    }
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "--package", "checker", "--target-dir", "target"]);
-    let (code, text) = told(cargo.current_dir(&folder));
-    assert_eq!(code, 0, "{text}");
-    folder.join("target/debug/checker")
 }
 
 pub struct Folder(pub PathBuf);
@@ -114,7 +91,7 @@ impl Folder {
     }
 
     pub fn write(&self, name: &str, text: &str) {
-        fs::write(self.0.join(name), text).unwrap();
+        releases::write(&self.0.join(name), text).unwrap();
     }
 
     pub fn append(&self, name: &str, text: &str) {
@@ -155,6 +132,11 @@ impl Folder {
         }
     }
 
+    /// Adds new packages to `Cargo.lock`, as any build would.
+    pub fn update_lock_file(&self) {
+        succeeding(&mut self.command(env!("CARGO"), &["update", "--workspace"]));
+    }
+
     /// Runs one of today's commands for authors.
     #[track_caller]
     pub fn author(&self, command: &str) -> String {
@@ -163,6 +145,10 @@ impl Folder {
 
     /// Updates from the published course: a clone by git, and a zip from a newer zip.
     pub fn update(&self, upstream: &Folder, updater: Updater) -> (i32, String) {
+        self.update_with(upstream, updater, &CARGO_THAT_LISTS)
+    }
+
+    pub fn update_with(&self, upstream: &Folder, updater: Updater, cargo: &Cargo) -> (i32, String) {
         let mut from = upstream.0.clone();
         if !self.has(".git") {
             let commit = upstream.git(&["rev-parse", "HEAD"]);
@@ -176,7 +162,7 @@ impl Folder {
         let arguments = ["update", "--from", from.to_str().unwrap()];
         told(
             self.command(updater.program(), &arguments)
-                .env("CARGO", &*CARGO),
+                .env("CARGO", &cargo.0),
         )
     }
 

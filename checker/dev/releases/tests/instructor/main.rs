@@ -7,21 +7,22 @@
 
 mod added_exercises;
 mod cases;
+mod every_release;
 mod folder;
 mod questions;
 mod template;
 mod term;
+mod updater;
 
 use std::env;
 
-use folder::{Copy, Updater};
-use releases::{RELEASES, since};
+use folder::Copy;
+use releases::{LAST_RELEASE, RELEASES};
 use term::Term;
+use updater::Updater;
 
-/// The first release with `update`.
-const UPDATES_SINCE: &str = "b1a9991";
-
-fn play(release: &str, first_updater: Updater) {
+fn play(release: &'static str) {
+    let first_updater = Updater::for_users_of(release);
     let terms = env::var("FAULTLINE_TERMS").map_or(1, |it| it.parse().unwrap());
     let number = RELEASES.iter().position(|it| *it == release).unwrap();
     for seed in 0..terms {
@@ -39,23 +40,15 @@ fn play(release: &str, first_updater: Updater) {
 }
 
 #[test]
-#[ignore = "needs git, the project's history and mdBook"]
-fn from_the_last_release() {
-    play(RELEASES.last().unwrap(), Updater::Today);
-}
-
-#[test]
-#[ignore = "needs git, the project's history and mdBook"]
-fn from_earlier_releases() {
-    for release in RELEASES.split_last().unwrap().1 {
-        play(release, Updater::Today);
-    }
+#[ignore = "needs git, the project's history and mdBook; builds a released checker"]
+fn terms_from_the_last_release() {
+    play(LAST_RELEASE);
 }
 
 #[test]
 #[ignore = "needs git, the project's history and mdBook; builds the released checkers"]
-fn with_the_checker_of_their_release() {
-    for release in since(UPDATES_SINCE) {
-        play(release, Updater::Of(release));
+fn terms_from_earlier_releases() {
+    for release in RELEASES.split_last().unwrap().1 {
+        play(release);
     }
 }

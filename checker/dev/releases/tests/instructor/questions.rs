@@ -9,8 +9,9 @@ use course::error::render_all;
 use course::quiz;
 use releases::{RELEASES, files};
 
-use crate::folder::{Copy, Folder, Updater, copies};
+use crate::folder::{Copy, Folder, copies};
 use crate::term::question;
+use crate::updater::Updater;
 
 /// Adds a question to every page of every chapter. Returns the id and the page of each.
 fn ask_on_every_page(instructor: &Folder) -> Vec<(String, String)> {

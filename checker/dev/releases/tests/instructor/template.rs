@@ -1,6 +1,7 @@
 //! Release 0.1.4 had its own page template, which an instructor may have edited.
 
-use crate::folder::{Copy, Updater, copies};
+use crate::folder::{Copy, copies};
+use crate::updater::Updater;
 
 const RELEASE: &str = "4ebeeb5";
 const TEMPLATE: &str = "book/theme/index.hbs";

@@ -6,7 +6,8 @@ use course::model::{Course, Exercise};
 use formats::hash::fnv;
 use tempfile::TempDir;
 
-use crate::folder::{Copy, Folder, Updater, copies};
+use crate::folder::{Copy, Folder, copies};
+use crate::updater::Updater;
 
 pub const SUMMARY: &str = "book/src/SUMMARY.md";
 const STEPS: usize = 10;
