@@ -11,7 +11,7 @@ permissions:
 
 # A new compiler brings new warnings, so it changes only with a commit.
 env:
-  RUSTUP_TOOLCHAIN: "1.95"
+  RUSTUP_TOOLCHAIN: "1.100"
 
 jobs:
   everything:
@@ -25,7 +25,7 @@ jobs:
     timeout-minutes: 90
     # The jobs install Debian's packages, and some need root or namespaces. A skipped job fails the run.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -38,10 +38,10 @@ jobs:
         run: |
           setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
           if [ -e "$setting" ]; then echo 0 >"$setting"; fi
-      # Debian's is too old for Playwright.
+      # Debian's is too old.
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
       # Without it, the job `wine` cannot run, and mdBook is compiled from source.
       - uses: mamba-org/setup-micromamba@v3
@@ -60,21 +60,6 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --no-self-update --component clippy,rustfmt
       - run: cargo xtask ci --keep-going cargo-test authoring-smoke class-smoke live-smoke
-
-  oldest:
-    if: vars.FAULTLINE_CI == 'true'
-    name: The oldest Rust (Linux)
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      - name: Install the version that Cargo.toml names
-        run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal --no-self-update
-          echo "RUSTUP_TOOLCHAIN=$version" >>"$GITHUB_ENV"
-      - run: cargo xtask oldest-rust --all
-      - run: cargo test
 
   readers:
     if: vars.FAULTLINE_CI == 'true'

@@ -13,7 +13,7 @@ permissions:
 
 env:
   SHARDS: 5
-  RUSTUP_TOOLCHAIN: 1.95.0
+  RUSTUP_TOOLCHAIN: 1.100.1
 
 jobs:
   shard:

@@ -9,7 +9,7 @@ stages: [grade, merge]
 
 default:
   # This image contains cargo and git. If your runners start containers, see README.md for what the sandbox needs.
-  image: rust:1.95.0-bookworm
+  image: rust:1.100.1-bookworm
 
 workflow:
   rules:

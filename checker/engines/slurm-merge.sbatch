@@ -11,6 +11,6 @@ if [ $# -ne 2 ]; then
   echo "usage: sbatch --dependency=afterok:ARRAY $0 SECRET GRADES" >&2
   exit 2
 fi
-export RUSTUP_TOOLCHAIN=${RUSTUP_TOOLCHAIN:-1.95.0}
+export RUSTUP_TOOLCHAIN=${RUSTUP_TOOLCHAIN:-1.100.1}
 export CARGO_NET_OFFLINE=true
 cargo --quiet checker grade merge "$2"/shard-* --course-secret "$1" --out "$2"

@@ -47,7 +47,7 @@ fi
 submissions=("$class"/*)
 [ -d "$class" ] || submissions=("$class")
 
-export RUSTUP_TOOLCHAIN=${RUSTUP_TOOLCHAIN:-1.95.0}
+export RUSTUP_TOOLCHAIN=${RUSTUP_TOOLCHAIN:-1.100.1}
 # Compute nodes often cannot reach a registry. Everything needed was built or downloaded before.
 export CARGO_NET_OFFLINE=true
 cargo --quiet checker grade "${submissions[@]}" --course-secret "$secret" "${exercises[@]}" \

@@ -22,7 +22,7 @@
     /** @type {(() => void)[]} */
     const updates = [];
 
-    /** @param {string} text @param {{ icon?: keyof ICONS, key?: string, does?: string }} look @param {() => Step} step */
+    /** @param {string} text @param {{ icon?: keyof typeof ICONS, key?: string, does?: string }} look @param {() => Step} step */
     function control(text, { icon, key, does = text }, step) {
       const picture = icon && make("svg", { viewBox: "0 0 16 16", "aria-hidden": "true" }, make("path", { d: ICONS[icon] }));
       const attributes = { type: "button", class: `play-to-${icon ?? "wait"}`, "aria-label": text, "aria-keyshortcuts": key };

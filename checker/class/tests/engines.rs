@@ -12,7 +12,7 @@ use testkit::root;
 use walkdir::WalkDir;
 
 /// The version of Rust that all engines use.
-const RUST: &str = "1.95.0";
+const RUST: &str = "1.100.1";
 
 /// What an instructor may keep in the course's folder.
 const PRIVATE: [&str; 9] = [

@@ -42,7 +42,7 @@ export function strips(queues, { settings: { slow }, width, animate }) {
 export function comparison(runs, chosen, width) {
   const [left, room] = [130, width - 130 - 108];
   const longest = Math.max(250, ...runs.filter(({ overloaded }) => !overloaded).map(({ p99 }) => p99));
-  /** @param {runs[0]} run */
+  /** @param {typeof runs[0]} run */
   const inWords = ({ overloaded, average, p99 }) => (overloaded ? "keeps growing" : `${number(average)} / ${ms(p99)}`);
   const rows = runs.flatMap((run, index) => {
     const [y, style] = [32 + index * 24, { ...start, "font-weight": run.label === chosen ? 700 : 400 }];

@@ -42,7 +42,7 @@ export function simulate({ policy, utilization, refresh, slow, servers: size = S
     lengths: /** @type {number[]} */ ([]),
     visits: /** @type {Visit[]} */ ([]),
   }));
-  /** @param {servers[0]} server @param {number} time never less than in an earlier call */
+  /** @param {typeof servers[0]} server @param {number} time never less than in an earlier call */
   function outstanding(server, time) {
     while (server.finished < server.finishTimes.length && server.finishTimes[server.finished] <= time) server.finished++;
     return server.finishTimes.length - server.finished;

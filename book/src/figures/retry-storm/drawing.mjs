@@ -66,13 +66,13 @@ function areas({ title, ticks, format = (value) => number(value), layers, thresh
 export function timeline({ samples }, { settings: { timeout }, width, animate }, ...names) {
   /** @param {number} time */
   const x = (time) => LEFT + ((width - LEFT - RIGHT) * time) / DURATION;
-  /** @param {keyof samples[0]} field @param {string} label @param {Color} ink */
+  /** @param {keyof typeof samples[0]} field @param {string} label @param {Color} ink */
   const layer = (field, label, ink, opacity = 0.9) => ({ label, ink, opacity, values: samples.map((sample) => sample[field]) });
   const peak = Math.max(...samples.map(({ fresh, retries }) => fresh + retries));
   const finalWait = samples[samples.length - 1].wait;
   const longestWait = timeout < Infinity ? 10_000 : 4000;
 
-  /** @type {Record<names[0], Panel>} */
+  /** @type {Record<typeof names[0], Panel>} */
   const panels = {
     requests: {
       title: "Requests per second",

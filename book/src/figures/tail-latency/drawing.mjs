@@ -47,7 +47,7 @@ export function callsChart(page, { settings: { hedge }, width, animate }) {
 /** @param {import("./model.mjs").System} system @param {{p50: number, p99: number}} result @param {number} width */
 export function distributionChart(system, { p50, p99 }, width) {
   const times = [...range(1, 50, 0.5), ...range(51, SLOW)];
-  /** @param {Partial<system>} changes */
+  /** @param {Partial<typeof system>} changes */
   const curve = (changes) => times.map((time) => [time, finished({ ...system, ...changes }, time)]);
   /** @type {import("../base/chart.mjs").Series[]} */
   const series = [

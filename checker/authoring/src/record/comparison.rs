@@ -46,7 +46,7 @@ pub(super) fn plans<'a>(exercise: &Exercise, runs: &Runs, recorded: &'a Texts) -
 pub(super) fn plays_alike(course: &Course, module: &Change, plans: &Plans) -> bool {
     compare(course, module, plans).unwrap_or_else(|error| {
         meanwhile(&format!(
-            "Replacing {}, because comparing it with the new one\nin Node.js 20 or newer failed: {error}",
+            "Replacing {}, because comparing it with the new one\nin Node.js 26 or newer failed: {error}",
             module.name
         ));
         false

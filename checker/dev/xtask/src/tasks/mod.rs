@@ -5,7 +5,6 @@ mod edition;
 mod growth;
 mod lint_scripts;
 mod newest_rust;
-mod oldest_rust;
 mod package;
 mod regenerate;
 mod share_build;
@@ -26,21 +25,12 @@ pub enum Task {
         #[arg(value_name = "EXERCISE")]
         exercises: Vec<String>,
     },
-    /// Pin a commit as a release, so that tests keep it compatible
+    /// Record a commit as a release, with fixtures of the files that it stores
     AddRelease {
         /// The commit, or a clone that has it checked out
         commit: String,
         /// Its version number [default: the one in its Cargo.toml]
         version: Option<String>,
-    },
-    /// Check that the oldest Rust that Cargo.toml allows compiles the project
-    OldestRust {
-        /// Also check the wrong and zero implementations
-        #[arg(long)]
-        all: bool,
-        /// Use the toolchain in FOLDER
-        #[arg(long, value_name = "FOLDER")]
-        toolchain: Option<PathBuf>,
     },
     /// Check that a reader sees no warning with the newest Rust that can be installed
     NewestRust,
@@ -105,9 +95,6 @@ impl Task {
                     shell,
                     "cargo run --quiet --manifest-path {manifest} --bin add-release -- {commit} {version...}"
                 ))
-            }
-            Task::OldestRust { all, toolchain } => {
-                oldest_rust::run(shell, all, toolchain.map(absolute).transpose()?)
             }
             Task::NewestRust => newest_rust::run(shell),
             Task::Growth => growth::run(shell),

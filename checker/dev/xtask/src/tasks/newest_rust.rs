@@ -1,7 +1,6 @@
 //! Runs the first commands of a reader and an instructor with the newest Rust that can be installed, and accepts no warning.
 //!
-//! That Rust comes from rustup or conda-forge, and runs with cargo's lints and its new build
-//! layout.
+//! That Rust comes from rustup or conda-forge.
 
 use super::share_build;
 use crate::commands::{expect, path_with, succeeds};
@@ -12,13 +11,6 @@ use anyhow::{Result, ensure};
 use std::env::consts::EXE_EXTENSION;
 use std::path::{Path, PathBuf};
 use xshell::{Cmd, Shell, cmd};
-
-/// Cargo's announced defaults. A version in which one is stable ignores its variable.
-const PREVIEWS: [(&str, &str); 3] = [
-    ("RUSTC_BOOTSTRAP", "1"),
-    ("CARGO_UNSTABLE_CARGO_LINTS", "true"),
-    ("CARGO_UNSTABLE_BUILD_DIR_NEW_LAYOUT", "true"),
-];
 
 /// The programs that a reader's commands build.
 const PROGRAMS: [&str; 5] = ["checker", "class", "faultline-practice", "live", "play"];
@@ -36,9 +28,6 @@ pub fn run(checkout: &Shell) -> Result<()> {
         shell.set_var(program.to_uppercase(), path.with_extension(EXE_EXTENSION));
     }
     shell.set_var("CARGO_TARGET_DIR", work.join("clone/target"));
-    for (name, value) in PREVIEWS {
-        shell.set_var(name, value);
-    }
     cmd!(shell, "cargo --version").run()?;
 
     println!("-- a clone");
@@ -169,8 +158,7 @@ fn add_exercises(shell: &Shell) -> Result<()> {
         let text = shell.read_file(&manifest)?.replace("[lints]\n", lints);
         shell.write_file(manifest, text)?;
     }
-    // Before 1.98, the alias does not hide cargo's own lints, so this first command can still warn.
     let list = || cmd!(shell, "cargo checker list");
-    expect(0, "exercises/replication/an-old-one/Cargo.toml", list())?;
+    silent(0, "exercises/replication/an-old-one/Cargo.toml", list())?;
     silent(0, "an-old-one", list())
 }

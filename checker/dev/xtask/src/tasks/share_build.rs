@@ -47,16 +47,8 @@ pub fn run(shell: &Shell, copy: &Path) -> Result<()> {
 
 /// The files of libraries and build scripts. Programs and tests can have this checkout's path in them.
 fn without_programs(built: &Path) -> Result<Vec<PathBuf>> {
-    let mut found = Vec::new();
-    for pattern in [
-        ".fingerprint/*/*",
-        "build/**/*",
-        "deps/lib*.*",
-        "deps/*.dll",
-    ] {
-        found.extend(matching(built, pattern)?);
-    }
-    // In cargo's new layout, everything is in `build/PACKAGE/HASH`, and the name of the fingerprint tells what it is.
+    let mut found = matching(built, "build/**/*")?;
+    // Each folder `build/PACKAGE/HASH` has one target, and the name of its fingerprint tells which.
     for fingerprint in matching(built, "build/*/*/fingerprint/*.json")? {
         let is = |kind| files::name(&fingerprint).starts_with(kind);
         if !(is("lib-") || is("build-script-") || is("run-build-script-")) {
@@ -99,28 +91,24 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_compiles_only_programs_and_changed_libraries_in_both_layouts() -> Result<()> {
-        for new_layout in ["false", "true"] {
-            let (shell, scratch) = (Shell::new()?, tempfile::tempdir()?);
-            let at = |name: &str| scratch.path().join(name);
-            shell.set_var("RUSTC_BOOTSTRAP", "1");
-            shell.set_var("CARGO_UNSTABLE_BUILD_DIR_NEW_LAYOUT", new_layout);
-            shell.set_var("CARGO_TARGET_DIR", at("original/target"));
-            for (folder, library) in [("same", ""), ("edited", "// Edited."), ("original", "")] {
-                shell.change_dir(at(folder));
-                shell.write_file("Cargo.toml", MANIFEST)?;
-                shell.write_file("checker/build.rs", BUILD)?;
-                shell.write_file("checker/lib.rs", library)?;
-                shell.write_file("src/main.rs", "fn main() {}")?;
-            }
-            compiled(&shell, "original")?;
-            set_modified(&at("same/checker/lib.rs"), SystemTime::now())?;
-            assert!(run(&shell, &at("original")).is_err());
-            run(&shell, &at("same"))?;
-            assert_eq!(compiled(&shell, "same")?, ["bin"]);
-            run(&shell, &at("edited"))?;
-            assert_eq!(compiled(&shell, "edited")?, ["lib", "bin"]);
+    fn a_copy_compiles_only_programs_and_changed_libraries() -> Result<()> {
+        let (shell, scratch) = (Shell::new()?, tempfile::tempdir()?);
+        let at = |name: &str| scratch.path().join(name);
+        shell.set_var("CARGO_TARGET_DIR", at("original/target"));
+        for (folder, library) in [("same", ""), ("edited", "// Edited."), ("original", "")] {
+            shell.change_dir(at(folder));
+            shell.write_file("Cargo.toml", MANIFEST)?;
+            shell.write_file("checker/build.rs", BUILD)?;
+            shell.write_file("checker/lib.rs", library)?;
+            shell.write_file("src/main.rs", "fn main() {}")?;
         }
+        compiled(&shell, "original")?;
+        set_modified(&at("same/checker/lib.rs"), SystemTime::now())?;
+        assert!(run(&shell, &at("original")).is_err());
+        run(&shell, &at("same"))?;
+        assert_eq!(compiled(&shell, "same")?, ["bin"]);
+        run(&shell, &at("edited"))?;
+        assert_eq!(compiled(&shell, "edited")?, ["lib", "bin"]);
         Ok(())
     }
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use rand::rngs::SmallRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use stateright::actor::{ActorModel, ActorModelAction, ActorModelState, LossyNetwork};
 use stateright::{Checker, Chooser, Expectation, Model};
 use writes_stateright::{Bug, NODES, Replica, Role, stored_everywhere};
