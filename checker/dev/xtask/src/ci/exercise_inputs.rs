@@ -25,7 +25,7 @@ const IN_BOTH_JOBS: &[Harmless] = &[
     // Colors, the wording of errors, and a progress bar.
     Harmless {
         user: "src/program.rs",
-        used: &["src/color.rs", "src/terminal/plain.rs"],
+        used: &["src/cli/mod.rs", "src/color.rs", "src/terminal/plain.rs"],
     },
     Harmless {
         user: "src/subcommand.rs",
@@ -33,26 +33,30 @@ const IN_BOTH_JOBS: &[Harmless] = &[
     },
     // Advice for code that does not compile.
     Harmless {
-        user: "runner/src/released/compile_errors.rs",
-        used: &["runner/src/interface/"],
+        user: "runner/src/grading/build/last_build.rs",
+        used: &["runner/src/interface/compile_errors.rs"],
+    },
+    Harmless {
+        user: "runner/src/grading/graded.rs",
+        used: &["runner/src/interface/compile_errors.rs"],
+    },
+    Harmless {
+        user: "runner/src/grading/own_test.rs",
+        used: &["runner/src/interface/compile_errors.rs"],
     },
     // A warning about unseeded random numbers.
     Harmless {
         user: "runner/src/grading/scan.rs",
         used: &[
+            "runner/src/interface/compile_errors.rs",
             "runner/src/interface/mod.rs",
             "runner/src/interface/randomness.rs",
         ],
     },
     // The other commands, and their arguments.
     Harmless {
-        user: "src/cli/authoring.rs",
-        used: &["src/cli/added.rs"],
-    },
-    Harmless {
         user: "authoring/src/main.rs",
         used: &[
-            "src/released/flags.rs",
             "authoring/src/commands/",
             "authoring/src/rename/",
             "src/cli/",
@@ -106,11 +110,11 @@ const IN_BOTH_JOBS: &[Harmless] = &[
     // Advice below the errors of code that does not compile.
     Harmless {
         user: "authoring/src/record/debrief.rs",
-        used: &["runner/src/interface/mod.rs"],
+        used: &["runner/src/interface/compile_errors.rs"],
     },
     Harmless {
         user: "runner/src/grading/build/mod.rs",
-        used: &["runner/src/interface/mod.rs"],
+        used: &["runner/src/interface/compile_errors.rs"],
     },
     Harmless {
         user: "runner/src/grading/exercise.rs",
