@@ -64,7 +64,7 @@ pub struct NewArgs {
     #[arg(long, value_name = "TITLE")]
     pub new_chapter: Option<String>,
     /// Add the next milestone to this project; the new exercise's own id starts a project
-    #[arg(long, value_name = "FIRST_MILESTONE")]
+    #[arg(long, value_name = "FIRST_MILESTONE", display_order = 100)]
     pub project: Option<String>,
 }
 
@@ -212,15 +212,15 @@ pub struct ExportArgs {
     /// Show the code of this exercise in the ones that continue it; can be repeated
     #[arg(long, value_name = "EXERCISE")]
     pub reveal: Vec<String>,
+    /// Store this selection in `export.toml`, for later exports that select nothing
+    #[arg(long, display_order = 100)]
+    pub remember: bool,
     /// Export the whole course, even if a selection is remembered
-    #[arg(long, conflicts_with_all = ["through", "chapter", "exercise"])]
+    #[arg(long, conflicts_with_all = ["through", "chapter", "exercise"], display_order = 100)]
     pub all: bool,
     /// Leave out the folds with a design's messages, state and invariants; with --remember, in all later exports
-    #[arg(long)]
+    #[arg(long, display_order = 100)]
     pub omit_design_folds: bool,
-    /// Store this selection in `export.toml`, for later exports that select nothing
-    #[arg(long)]
-    pub remember: bool,
 }
 
 /// `verify`.

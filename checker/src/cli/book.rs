@@ -15,6 +15,6 @@ pub struct BookArgs {
     #[arg(long)]
     pub no_open: bool,
     /// Print the page as text, without its spoilers; this needs no mdBook
-    #[arg(long, conflicts_with_all = ["port", "no_open"])]
+    #[arg(long, conflicts_with_all = ["port", "no_open"], display_order = 100)]
     pub text: bool,
 }

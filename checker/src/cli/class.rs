@@ -41,7 +41,12 @@ pub struct SubmitArgs {
     #[arg(long, value_name = "FILE", default_value = "submission.zip")]
     pub out: PathBuf,
     /// Write your project to this new folder instead, as a standalone repository with its test results; covers the milestones up to the named one, or the last that you passed
-    #[arg(long, value_name = "FOLDER", conflicts_with = "out")]
+    #[arg(
+        long,
+        value_name = "FOLDER",
+        conflicts_with = "out",
+        display_order = 100
+    )]
     pub repository: Option<PathBuf>,
 }
 
@@ -100,12 +105,12 @@ pub struct GradeArgs {
     /// The platform's gradebook
     #[command(flatten)]
     pub roster: RosterArgs,
-    /// Also write three questions for each student about runs of their own code, and a separate key
-    #[arg(long, conflicts_with = "dry_run")]
-    pub interviews: bool,
     /// Award at most this share of the points to code that breaks a safety promise; kept for these exercises [default: as before, at first 100]
-    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(..=100))]
+    #[arg(long, value_name = "PERCENT", value_parser = clap::value_parser!(u8).range(..=100), display_order = 100)]
     pub safety_cap: Option<u8>,
+    /// Also write three questions for each student about runs of their own code, and a separate key
+    #[arg(long, conflicts_with = "dry_run", display_order = 100)]
+    pub interviews: bool,
     /// The command to run
     #[command(subcommand)]
     pub command: Option<GradeCommand>,

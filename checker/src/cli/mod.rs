@@ -73,7 +73,8 @@ pub struct Appearance {
     #[arg(long, global = true, value_enum, value_name = "WHEN", default_value_t = When::Auto)]
     pub color: When,
     /// Print plain ASCII line by line, for example for a screen reader
-    #[arg(long, global = true)]
+    // Help lists it after a command's flags, except for those with a higher `display_order`.
+    #[arg(long, global = true, display_order = 50)]
     pub plain: bool,
 }
 
@@ -153,10 +154,10 @@ pub struct DebriefArgs {
     #[arg(value_name = "EXERCISE")]
     pub exercise: Option<String>,
     /// Compare the messages, syncs and latency of your design with those of others
-    #[arg(long)]
+    #[arg(long, display_order = 100)]
     pub costs: bool,
     /// Break an assumption of the contract, and see whether your design fails
-    #[arg(long, conflicts_with = "costs")]
+    #[arg(long, conflicts_with = "costs", display_order = 100)]
     pub what_if: bool,
 }
 
@@ -182,7 +183,7 @@ pub struct RunArgs {
     #[arg(long, value_name = "SECONDS", require_equals = true, conflicts_with_all = ["format", "seeds"], value_parser = clap::value_parser!(u64).range(1..))]
     pub deep: Option<Option<u64>>,
     /// Run only this scenario or test of your own: its name, or any unique prefix of it; does not affect your points
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["all", "deep"])]
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["all", "deep"], display_order = 100)]
     pub scenario: Option<String>,
 }
 
@@ -207,27 +208,29 @@ pub struct SolutionArgs {
     /// Show the solution even if you have not passed the exercise
     #[arg(long)]
     pub reveal: bool,
+    /// Show only how the solution differs from your code
+    #[arg(long, display_order = 100)]
+    pub diff: bool,
     /// In a project: back up your program, and replace it with this design for the milestone [default: list the designs]
     #[arg(
         long,
         value_name = "DESIGN",
         group = "replacement",
-        conflicts_with = "diff"
+        conflicts_with = "diff",
+        display_order = 100
     )]
     pub adopt: Option<Option<String>>,
-    /// Show only how the solution differs from your code
-    #[arg(long)]
-    pub diff: bool,
     /// In a project: back up your program, and replace it with this backup [default: list the backups]
     #[arg(
         long,
         value_name = "BACKUP",
         group = "replacement",
-        conflicts_with = "diff"
+        conflicts_with = "diff",
+        display_order = 100
     )]
     pub restore: Option<Option<String>>,
     /// Do not ask for confirmation
-    #[arg(long, short, requires = "replacement")]
+    #[arg(long, short, requires = "replacement", display_order = 100)]
     pub yes: bool,
 }
 
@@ -302,11 +305,12 @@ pub struct ReplayArgs {
         value_enum,
         value_name = "DEBUGGER",
         require_equals = true,
-        conflicts_with = "open"
+        conflicts_with = "open",
+        display_order = 100
     )]
     pub debug: Option<Option<DebuggerName>>,
     /// Stop at this row, instead of listing the rows and asking
-    #[arg(long, value_name = "N", requires = "debug")]
+    #[arg(long, value_name = "N", requires = "debug", display_order = 100)]
     pub row: Option<usize>,
 }
 
@@ -340,7 +344,7 @@ pub struct LiveArgs {
     #[arg(long, value_name = "FILE")]
     pub code: Option<PathBuf>,
     /// Keep the data in this folder [default: every run starts empty]
-    #[arg(long, value_name = "FOLDER", conflicts_with_all = ["storm", "replay"])]
+    #[arg(long, value_name = "FOLDER", conflicts_with_all = ["storm", "replay"], display_order = 100)]
     pub data: Option<PathBuf>,
 }
 

@@ -31,10 +31,10 @@ pub struct QuizArgs {
     #[arg(long, conflicts_with_all = ["review", "again", "seed", "export"])]
     pub lint: bool,
     /// Ask only the questions that you got wrong last time
-    #[arg(long, conflicts_with_all = ["review", "again", "export", "lint"])]
+    #[arg(long, conflicts_with_all = ["review", "again", "export", "lint"], display_order = 100)]
     pub missed: bool,
     /// Solve generated problems, with new values every time and a worked answer for each
-    #[arg(long, conflicts_with_all = ["review", "again", "missed", "export", "lint"])]
+    #[arg(long, conflicts_with_all = ["review", "again", "missed", "export", "lint"], display_order = 100)]
     pub practice: bool,
 }
 
