@@ -656,15 +656,8 @@ fn work_for_another_moodle_assignment_counts_as_handed_in() {
 
 #[test]
 fn a_column_can_have_a_former_title() {
-    let course = testkit::Course::new();
     let mut term = Term::new(CANVAS, &[REPLY], &[]);
-    term.exercises[0].folder = course.path("exercises/basics/doubling");
     assert!(term.error().contains("no column is named after"));
-    let manifest = "exercises/basics/doubling/exercise.toml";
-    course.replace(
-        manifest,
-        "kind =",
-        "former-titles = [\"Other\", \"Lab 1\"]\nkind =",
-    );
+    term.exercises[0].former_titles = ["Other", "Lab 1"].map(str::to_owned).into();
     term.read().unwrap();
 }
