@@ -1,7 +1,7 @@
 //! The sheet for one student's interview, and its key. Like the feedback, they have no script, and `maud` escapes every text.
 
 use formats::label::Value;
-use maud::{Markup, html};
+use maud::{Html, html};
 use story::timeline::elide;
 
 use super::disk::Disk;
@@ -69,16 +69,16 @@ pub fn asks_about(page: &str, exercise: &str) -> bool {
     page.contains(&exercise_label(exercise).into_string())
 }
 
-fn exercise_label(exercise: &str) -> Markup {
+fn exercise_label(exercise: &str) -> Html {
     html! { small { (name(exercise)) } }
 }
 
-fn header(course: &str, title: &str, student: &str) -> Markup {
+fn header(course: &str, title: &str, student: &str) -> Html {
     html! { header { p.quiet { (name(course)) } h1 { (title) bdi { (name(student)) } } } }
 }
 
 /// Which code the questions are about, and where it started.
-fn work(line: &Line) -> Markup {
+fn work(line: &Line) -> Html {
     html! {
         p.quiet {
             "Exercise " code { (name(&line.exercise)) }
@@ -92,7 +92,7 @@ fn work(line: &Line) -> Markup {
     }
 }
 
-fn asked(index: usize, question: &Question) -> Markup {
+fn asked(index: usize, question: &Question) -> Html {
     let (node, at) = (
         name(&question.cluster[question.node]),
         question.at.to_string(),
@@ -129,13 +129,13 @@ fn asked(index: usize, question: &Question) -> Markup {
     }
 }
 
-fn memory<'f>(fields: impl IntoIterator<Item = &'f (String, String)>) -> Markup {
+fn memory<'f>(fields: impl IntoIterator<Item = &'f (String, String)>) -> Html {
     html! { table.state { tbody { @for (field, value) in fields {
         tr { th scope="row" { code { (shown(field)) } } td { (indented(value, 0)) } }
     } } } }
 }
 
-fn disk(subject: &str, disk: &Disk) -> Markup {
+fn disk(subject: &str, disk: &Disk) -> Html {
     if disk.size() == 0 {
         return html! { p { (subject) " is empty." } };
     }
@@ -149,7 +149,7 @@ fn disk(subject: &str, disk: &Disk) -> Markup {
 }
 
 /// A value. If it is long, each of its fields or items gets a line.
-fn indented(text: &str, depth: usize) -> Markup {
+fn indented(text: &str, depth: usize) -> Html {
     let value = Value::shallow(text);
     let opening = value.bracket.and_then(|bracket| text.find(bracket));
     let is_broken = text.len() > VALUE_WIDTH && depth < DEEPEST && text.ends_with([')', ']', '}']);
@@ -168,7 +168,7 @@ fn indented(text: &str, depth: usize) -> Markup {
     }
 }
 
-fn answer(question: &Question) -> Markup {
+fn answer(question: &Question) -> Html {
     let Question {
         exercise,
         scenario,
@@ -210,7 +210,7 @@ fn answer(question: &Question) -> Markup {
     }
 }
 
-fn source(excerpt: &Excerpt) -> Markup {
+fn source(excerpt: &Excerpt) -> Html {
     let numbers = excerpt.lines.iter().map(|line| line.number);
     let previous = [None].into_iter().chain(numbers.map(Some));
     html! {

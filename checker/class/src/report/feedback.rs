@@ -3,7 +3,7 @@
 //! It leaves out all that could name someone else: the names of folders and files, why a submission is
 //! unclear, and the instructor's reason for an override. It has no script, and `maud` escapes every text.
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::about::About;
 use super::monospace::aligned;
@@ -51,7 +51,7 @@ pub fn feedback(lines: &[Line], about: &About, is_shared: bool) -> String {
 }
 
 /// A whole page for one student, which can load and run nothing.
-pub(crate) fn page(course: &str, title: &str, body: Markup) -> String {
+pub(crate) fn page(course: &str, title: &str, body: Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -60,7 +60,7 @@ pub(crate) fn page(course: &str, title: &str, body: Markup) -> String {
                 meta http-equiv="Content-Security-Policy" content=(POLICY);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (name(course)) " · " (title) }
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(STYLE)) }
             }
             body { (body) }
         }
@@ -68,14 +68,14 @@ pub(crate) fn page(course: &str, title: &str, body: Markup) -> String {
     page.into_string() + "\n"
 }
 
-fn score(points: Option<Points>, possible: u32) -> Markup {
+fn score(points: Option<Points>, possible: u32) -> Html {
     html! { strong { @match points {
         Some(points) => { (points) " of " (possible) " points" },
         None => "not graded yet",
     } } }
 }
 
-fn exercise(line: &Line, set: Option<Points>, capped: Option<Points>, about: &About) -> Markup {
+fn exercise(line: &Line, set: Option<Points>, capped: Option<Points>, about: &About) -> Html {
     let title = about
         .exercise(&line.exercise)
         .map(|(_, asked)| &asked.title);
@@ -113,7 +113,7 @@ fn exercise(line: &Line, set: Option<Points>, capped: Option<Points>, about: &Ab
 }
 
 /// Says which attempt the result is for, and why the others do not count.
-fn other_attempts(line: &Line) -> Markup {
+fn other_attempts(line: &Line) -> Html {
     let others = line.origin.as_ref().map(|origin| &origin.other_attempts);
     let Some(others) = others.filter(|others| !others.is_empty()) else {
         return html! {};
@@ -152,7 +152,7 @@ fn because(reason: NotCounted) -> &'static str {
     }
 }
 
-fn scenario(row: &Row<'_>, causes_cap: bool) -> Markup {
+fn scenario(row: &Row<'_>, causes_cap: bool) -> Html {
     let (class, mark) = match row.verdict {
         Verdict::Passed => ("passed", "✓ "),
         _ => ("failed", "✗ "),

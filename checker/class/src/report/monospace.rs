@@ -1,10 +1,10 @@
 //! Keeps the columns of a story aligned in a browser.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The text, escaped. A symbol that monospace fonts often lack comes from another font with another width, so it gets a box as
 /// wide as one letter. The page's style must define the class `one`.
-pub fn aligned(text: &str) -> Markup {
+pub fn aligned(text: &str) -> Html {
     let is_rare = |sign: char| {
         let is_symbol = ('\u{2190}'..='\u{27ff}').contains(&sign);
         is_symbol && !"←→─│".contains(sign)

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::Class;
 use super::{head, name};
 
-pub fn section(class: &Class<'_>) -> Markup {
+pub fn section(class: &Class<'_>) -> Html {
     let mut rows: BTreeMap<[String; 5], usize> = BTreeMap::new();
     for (_, _, work) in class.all() {
         let basis = &work.line.basis;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::name;
 use crate::line::{Finding, Line};
@@ -145,7 +145,7 @@ impl<'a> Class<'a> {
     }
 
     /// A student's name, as a link to their results, or to those for one exercise.
-    pub fn link(&self, student: usize, exercise: Option<usize>) -> Markup {
+    pub fn link(&self, student: usize, exercise: Option<usize>) -> Html {
         let called = self
             .students
             .get(student)

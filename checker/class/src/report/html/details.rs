@@ -1,6 +1,6 @@
 //! The findings, student by student.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::{Class, Work};
 use super::{name, paths, unassigned};
@@ -12,7 +12,7 @@ use crate::sanitize::shown;
 /// the students' own files.
 const ROOM: usize = 24 << 20;
 
-pub fn section(class: &Class<'_>) -> Markup {
+pub fn section(class: &Class<'_>) -> Html {
     let mut room = ROOM;
     let about = class.about;
     html! {
@@ -38,13 +38,13 @@ pub fn section(class: &Class<'_>) -> Markup {
     }
 }
 
-fn no_result(class: &Class<'_>, student: &str, exercise: &str) -> Markup {
+fn no_result(class: &Class<'_>, student: &str, exercise: &str) -> Html {
     let unmatched = class.unassigned.unmatched.iter();
     let unmatched = unmatched.filter(|work| work.exercises.contains(exercise));
     html! { h3 { (name(exercise)) " " small { "no result" (unassigned::hint(class, student, unmatched)) } } }
 }
 
-fn work(work: &Work<'_>, room: &mut usize) -> Markup {
+fn work(work: &Work<'_>, room: &mut usize) -> Html {
     let line = work.line;
     html! {
         h3 {
@@ -72,7 +72,7 @@ fn work(work: &Work<'_>, room: &mut usize) -> Markup {
     }
 }
 
-fn row(row: &Row<'_>, room: &mut usize) -> Markup {
+fn row(row: &Row<'_>, room: &mut usize) -> Html {
     let title = html! { (name(&row.title)) " " small { (row.points) " of " (row.possible) } };
     if row.verdict == Verdict::Passed {
         return html! {
@@ -95,9 +95,9 @@ fn row(row: &Row<'_>, room: &mut usize) -> Markup {
 }
 
 /// A text as it was written, if there is still room for it.
-fn pre(told: &str, room: &mut usize) -> Markup {
+fn pre(told: &str, room: &mut usize) -> Html {
     let pre = html! { pre tabindex="0" { (aligned(told)) } };
-    *room = room.saturating_sub(pre.0.len());
+    *room = room.saturating_sub(pre.clone().into_string().len());
     match room {
         0 => {
             html! { p.cl-quiet { "Omitted because the page is full. See the student's page in the feedback folder." } }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::{Class, Grade, Work};
 use super::{commas, head, name, percent};
@@ -13,7 +13,7 @@ use story::text::count;
 /// How many of the most common counterexamples to show per scenario.
 const COMMONEST: usize = 3;
 
-pub fn section(class: &Class<'_>) -> Markup {
+pub fn section(class: &Class<'_>) -> Html {
     html! {
         section #exercises {
             h2 { "Exercises" }
@@ -25,7 +25,7 @@ pub fn section(class: &Class<'_>) -> Markup {
     }
 }
 
-fn exercise(asked: &Asked, works: &[&Work<'_>], gaps: usize) -> Markup {
+fn exercise(asked: &Asked, works: &[&Work<'_>], gaps: usize) -> Html {
     let ran = works.iter().filter(|work| work.ran()).count();
     html! {
         article {
@@ -45,7 +45,7 @@ fn exercise(asked: &Asked, works: &[&Work<'_>], gaps: usize) -> Markup {
 }
 
 /// The results of everyone's work as a bar, and the same in words.
-fn outcomes(works: &[&Work<'_>], gaps: usize) -> Markup {
+fn outcomes(works: &[&Work<'_>], gaps: usize) -> Html {
     let many = Grade::ALL.map(|grade| {
         (
             grade,
@@ -66,7 +66,7 @@ fn outcomes(works: &[&Work<'_>], gaps: usize) -> Markup {
     }
 }
 
-fn scenario(check: &Check, works: &[&Work<'_>]) -> Markup {
+fn scenario(check: &Check, works: &[&Work<'_>]) -> Html {
     let mut judged = 0;
     let mut how: BTreeMap<Verdict, usize> = BTreeMap::new();
     let mut counterexamples: BTreeMap<&str, usize> = BTreeMap::new();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::{Class, Grade, Work};
 use super::groups::Group;
@@ -19,7 +19,7 @@ const ADOPTED: &str = "Each of these designs of the course already solves the gr
     “Declared” means that a comment in the code names the design. “Inferred” means that the code \
     resembles it, which is a reason to look, not proof. The points stay unless you decide otherwise.";
 
-pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
+pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Html {
     let is_unclear = |work: &Work<'_>| matches!(work.line.finding, Finding::Unclear { .. });
     let unclear = entries(class, |work| {
         reason(work, Verdict::Unjudged).filter(|_| is_unclear(work))
@@ -45,7 +45,7 @@ pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
         "These students are on the roster, and the unmatched work above may be theirs."
     };
     let absent = class.about.absent.iter();
-    let absent: Vec<Markup> = absent
+    let absent: Vec<Html> = absent
         .map(|student| html! { bdi { (name(student)) } (unassigned::hint(class, student, unmatched)) })
         .collect();
     let ignored = entries(class, |work| {
@@ -68,17 +68,18 @@ pub fn section(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
             (items(&ignored))
         } }
     };
+    let is_empty = parts.clone().into_string().is_empty();
     html! {
         section #look {
             h2 { "Needs attention" }
-            @if parts.0.is_empty() { p { "Nothing." } } @else { (parts) }
+            @if is_empty { p { "Nothing." } } @else { (parts) }
             (too_short(class))
         }
     }
 }
 
 /// The exercises in which most files are too short for copies to stand out.
-fn too_short(class: &Class<'_>) -> Markup {
+fn too_short(class: &Class<'_>) -> Html {
     let is_mostly_short = |asked: &&Asked| {
         let works = class.all().map(|(_, _, work)| work.line);
         let lines = works.filter(|line| line.exercise == asked.id && line.points > 0);
@@ -93,7 +94,7 @@ fn too_short(class: &Class<'_>) -> Markup {
 }
 
 /// Students and cells without a line.
-fn gaps(class: &Class<'_>) -> Markup {
+fn gaps(class: &Class<'_>) -> Html {
     let missing = class.about.submissions.saturating_sub(class.students.len());
     let gaps = class.gaps();
     html! {
@@ -109,7 +110,7 @@ fn gaps(class: &Class<'_>) -> Markup {
 }
 
 /// Lines that were graded with less isolation than the current level.
-fn levels(class: &Class<'_>) -> Markup {
+fn levels(class: &Class<'_>) -> Html {
     let current = class.about.level;
     let mut weaker: BTreeMap<Level, usize> = BTreeMap::new();
     let levels = class.all().map(|(_, _, work)| work.line.basis.level);
@@ -125,7 +126,7 @@ fn levels(class: &Class<'_>) -> Markup {
 }
 
 /// The first line of the reason, if the work has this verdict.
-fn reason(work: &Work<'_>, verdict: Verdict) -> Option<Markup> {
+fn reason(work: &Work<'_>, verdict: Verdict) -> Option<Html> {
     (work.grade == Grade::Not(verdict)).then(|| {
         let row = work.rows.iter().find(|row| row.verdict == verdict);
         let told = row.map_or(String::new(), Row::shown);
@@ -134,7 +135,7 @@ fn reason(work: &Work<'_>, verdict: Verdict) -> Option<Markup> {
 }
 
 /// One entry for each work about which `say` has something to say.
-fn entries(class: &Class<'_>, say: impl Fn(&Work<'_>) -> Option<Markup>) -> Vec<Markup> {
+fn entries(class: &Class<'_>, say: impl Fn(&Work<'_>) -> Option<Html>) -> Vec<Html> {
     let entries = class.all().filter_map(|(student, exercise, work)| {
         let said = say(work)?;
         Some(html! {
@@ -146,7 +147,7 @@ fn entries(class: &Class<'_>, say: impl Fn(&Work<'_>) -> Option<Markup>) -> Vec<
 }
 
 /// Students who started from the same design share code without having copied from each other.
-fn common_design(class: &Class<'_>, group: &Group<'_>) -> Markup {
+fn common_design(class: &Class<'_>, group: &Group<'_>) -> Html {
     let design = |student: &&str| {
         let (exercise, _) = class.about.exercise(group.exercise)?;
         let work = class.students[class.place(student)?].works[exercise].as_ref()?;
@@ -159,7 +160,7 @@ fn common_design(class: &Class<'_>, group: &Group<'_>) -> Markup {
     } }
 }
 
-fn alike(class: &Class<'_>, groups: &[Group<'_>]) -> Markup {
+fn alike(class: &Class<'_>, groups: &[Group<'_>]) -> Html {
     let students = |group: &Group<'_>| {
         let exercise = class.about.exercise(group.exercise).map(|(place, _)| place);
         let places = group

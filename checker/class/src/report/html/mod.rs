@@ -15,7 +15,7 @@ mod table;
 mod unassigned;
 
 use class::Class;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::Unassigned;
 use super::about::About;
@@ -65,7 +65,7 @@ pub fn html(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String
                 meta name="color-scheme" content="light dark";
                 link rel="icon" href="data:,";
                 title { (name(&about.course)) " · class report" }
-                style { (PreEscaped(PLAYER_CSS)) (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(PLAYER_CSS)) (Html::from_already_escaped_const(STYLE)) }
             }
             body.fl-page.cl {
                 main {
@@ -76,7 +76,7 @@ pub fn html(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String
                     (details::section(&class))
                     (basis::section(&class))
                 }
-                script { (PreEscaped(SCRIPT)) }
+                script { (Html::from_already_escaped_const(SCRIPT)) }
             }
         }
     };
@@ -84,17 +84,17 @@ pub fn html(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String
 }
 
 /// The head of a table.
-fn head(columns: &[&str]) -> Markup {
+fn head(columns: &[&str]) -> Html {
     html! { thead { tr { @for column in columns { th scope="col" { (column) } } } } }
 }
 
 /// Items with commas between them.
-fn commas(items: impl Iterator<Item = Markup>) -> Markup {
+fn commas(items: impl Iterator<Item = Html>) -> Html {
     html! { @for (index, item) in items.enumerate() { @if index > 0 { ", " } (item) } }
 }
 
 /// Paths from a submission.
-fn paths(paths: &[String]) -> Markup {
+fn paths(paths: &[String]) -> Html {
     commas(paths.iter().map(|path| html! { code { (name(path)) } }))
 }
 

@@ -1,6 +1,6 @@
 //! The top of the page: the class in a few numbers.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::{Class, Grade};
 use super::{name, percent};
@@ -11,7 +11,7 @@ use story::text::count;
 /// The number of bars in the distribution of points.
 const BARS: usize = 10;
 
-pub fn header(class: &Class<'_>, groups: usize) -> Markup {
+pub fn header(class: &Class<'_>, groups: usize) -> Html {
     let about = class.about;
     let students = class.students.len();
     let possible = about.possible();
@@ -42,7 +42,7 @@ pub fn header(class: &Class<'_>, groups: usize) -> Markup {
     let refused = grades(Grade::Not(Verdict::Refused));
     let unmatched = class.unassigned.unmatched.len();
     let sandboxed = about.level == Level::Sandbox;
-    let tile = |label: &str, value: Markup, alarms: bool| {
+    let tile = |label: &str, value: Html, alarms: bool| {
         html! { div class=[alarms.then_some("cl-alarm")] { dt { (label) } dd { (value) } } }
     };
     html! {
@@ -69,7 +69,7 @@ pub fn header(class: &Class<'_>, groups: usize) -> Markup {
 }
 
 /// How many students earned how many points, in tenths of the points possible.
-fn distribution(totals: &[f64], possible: u32) -> Markup {
+fn distribution(totals: &[f64], possible: u32) -> Html {
     let mut bars = [0_usize; BARS];
     for total in totals {
         let reaches = |tenth: &usize| total * BARS as f64 >= *tenth as f64 * f64::from(possible);

@@ -1,12 +1,12 @@
 //! The points of every student in every exercise.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::{Class, Grade, Work};
 use super::name;
 use crate::report::verdict::{Verdict, is_late};
 
-pub fn section(class: &Class<'_>) -> Markup {
+pub fn section(class: &Class<'_>) -> Html {
     let about = class.about;
     html! {
         section #points {
@@ -38,7 +38,7 @@ pub fn section(class: &Class<'_>) -> Markup {
     }
 }
 
-fn cell(class: &Class<'_>, student: usize, exercise: usize, work: Option<&Work<'_>>) -> Markup {
+fn cell(class: &Class<'_>, student: usize, exercise: usize, work: Option<&Work<'_>>) -> Html {
     let Some(Work {
         line,
         grade,

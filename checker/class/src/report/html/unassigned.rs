@@ -1,6 +1,6 @@
 //! The parts of the page about work that counts for no student.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::class::Class;
 use super::list::list;
@@ -11,13 +11,13 @@ const NOT_GRADED: &str = "The latest run found no student for these. Enter one i
     `--owners`, or `-` to leave the work out. A dry run adds the rows that the table lacks.";
 
 /// The lists for "Needs attention".
-pub fn lists(class: &Class<'_>) -> Markup {
+pub fn lists(class: &Class<'_>) -> Html {
     let unmatched = class.unassigned.unmatched;
-    let rows: Vec<Markup> = unmatched.iter().map(|work| item(class, work)).collect();
+    let rows: Vec<Html> = unmatched.iter().map(|work| item(class, work)).collect();
     let remedies = remedies(unmatched, false).join(" ").replace('\n', " ");
 
     let ungraded = class.unassigned.ungraded.iter();
-    let ungraded: Vec<Markup> = ungraded
+    let ungraded: Vec<Html> = ungraded
         .map(|path| html! { code { (name(path)) } })
         .collect();
     html! {
@@ -31,14 +31,14 @@ pub fn hint<'a>(
     class: &Class<'_>,
     student: &'a str,
     among: impl IntoIterator<Item = &'a Unmatched>,
-) -> Markup {
+) -> Html {
     let rows: Vec<&Unmatched> = perhaps_of(student, among).collect();
     html! { @if !rows.is_empty() {
         ": perhaps the unmatched " (commas(rows.iter().map(|work| link(class, work))))
     } }
 }
 
-fn item(class: &Class<'_>, work: &Unmatched) -> Markup {
+fn item(class: &Class<'_>, work: &Unmatched) -> Html {
     html! {
         (link(class, work))
         @for exercise in &work.exercises { ", " (name(exercise)) }
@@ -47,12 +47,12 @@ fn item(class: &Class<'_>, work: &Unmatched) -> Markup {
     }
 }
 
-fn link(class: &Class<'_>, work: &Unmatched) -> Markup {
+fn link(class: &Class<'_>, work: &Unmatched) -> Html {
     html! { @if let Some(place) = class.place(&work.row) { (class.link(place, None)) } }
 }
 
 /// A message for the terminal, with what it has in backticks as code.
-fn with_code(text: &str) -> Markup {
+fn with_code(text: &str) -> Html {
     html! { @for (index, part) in text.split('`').enumerate() {
         @if index % 2 == 1 { code { (part) } } @else { (part) }
     } }
