@@ -276,12 +276,13 @@ fn a_linked_program_uses_the_code_and_the_adapter_on_disk() {
 /// only just before the next build links its suite, or else when that has not happened for a while.
 const LATE_COMPILER: &str = r#"
 wait_for() { for _ in $(seq 100); do [ -e "$1" ] || sleep 0.02; done; }
-finish() { touch started; wait_for linking; cp kept/* target/debug/deps; touch finished; }
+out=$(printf '%s\n' "$@" | sed -n '/^--out-dir$/{n;p;}')
+finish() { touch started; wait_for linking; cp kept/* "$out"; touch finished; }
 case "$*" in
 *"--crate-name answer "*)
   $compile "$@" || exit
   if mv late kept 2>/dev/null; then
-    cp target/debug/deps/libanswer-* kept
+    cp "$out"/libanswer-* kept
     if [ "$detach" ]; then
       trap '' HUP; set -m; finish </dev/null >/dev/null 2>&1 & wait
     else

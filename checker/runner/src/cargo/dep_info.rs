@@ -58,10 +58,9 @@ pub fn compiler_output(
     }
 
     let beside = WalkDir::new(reported.parent()?).max_depth(1);
-    let places = build_folders.iter().flat_map(|folder| {
-        // Newer versions of cargo have a folder for each package.
-        [folder.join("deps"), folder.join("build").join(package)].map(WalkDir::new)
-    });
+    let places = build_folders
+        .iter()
+        .map(|folder| WalkDir::new(folder.join("build").join(package)));
     let entries = [beside].into_iter().chain(places).flatten().flatten();
 
     let name = artifact.target.replace('-', "_");

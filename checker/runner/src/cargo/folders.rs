@@ -16,7 +16,7 @@ pub struct Folders {
     /// The target folder.
     #[serde(rename = "target_directory")]
     pub target: PathBuf,
-    /// The folder for intermediate files, libraries among them. Cargo has none before 1.91.
+    /// The folder for intermediate files, libraries among them. `None` means the target folder.
     #[serde(rename = "build_directory")]
     pub build: Option<PathBuf>,
 }

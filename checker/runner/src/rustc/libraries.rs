@@ -52,7 +52,7 @@ impl Libraries {
         // The compiler rejects two libraries with the same name.
         self.files.retain(|(known, _)| *known != name);
         for file in &artifact.files {
-            // Newer versions of cargo keep a library's metadata only in a separate file.
+            // Cargo keeps a library's metadata only in a separate file.
             if file == code || has_extension(file, "rmeta") {
                 self.files.push((name.clone(), file.clone()));
             }
