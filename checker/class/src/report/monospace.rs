@@ -21,6 +21,6 @@ mod tests {
     #[test]
     fn only_rare_symbols_get_a_box() {
         let expected = "<span class=\"one\">⋮</span><span class=\"one\">✗</span> &lt;a&gt; → │";
-        assert_eq!(super::aligned("⋮✗ <a> → │").0, expected);
+        assert_eq!(super::aligned("⋮✗ <a> → │").into_string(), expected);
     }
 }
