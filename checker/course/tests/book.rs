@@ -383,33 +383,6 @@ fn a_directive_that_is_empty_or_ambiguous_gets_a_warning() {
 }
 
 #[test]
-fn a_link_to_an_anchor_of_an_earlier_release_names_its_successor() {
-    let course = Course::new();
-    let contents = "- [Mine](mine.md)\n- [A](cap/index.md)\n- [B](cap/summary.md)\n";
-    let mine = "# Mine\n\n[a](cap/index.md#the-pages)\n[b](cap/index.md#further-reading)\n";
-    course
-        .write("book/src/SUMMARY.md", contents)
-        .write("book/src/mine.md", mine)
-        .write(
-            "book/src/cap/index.md",
-            "# A\n\n## The lessons\n\n## The page\n",
-        )
-        .write("book/src/cap/summary.md", "# B\n\n## Further reading\n");
-
-    let problems = course::book::check::check(&course.path("")).unwrap_err();
-
-    let told = course::error::Error::from(problems).to_string();
-    for part in [
-        "book/src/mine.md:3:1",
-        "write `#the-lessons`",
-        "book/src/mine.md:4:1",
-        "`book/src/cap/summary.md#further-reading`",
-    ] {
-        assert!(told.contains(part), "{part}: {told}");
-    }
-}
-
-#[test]
 fn students_get_no_warning_about_a_directive() {
     let course = Course::for_students();
     course.write("book/src/extra.md", "# Extra\n\n{{#questions}}\n");

@@ -10,7 +10,6 @@ use pulldown_cmark::{Event, Tag, TagEnd};
 
 use super::buildable;
 use super::expand::Expansion;
-use super::former_anchors;
 use super::lessons::FORWARDED;
 use super::links::{
     Kind, PAGES, Reference, SUMMARY, Target, attributes, read_pages, references, target,
@@ -123,18 +122,6 @@ fn check_target(
         return None;
     }
     let message = format!("`{PAGES}/{to}` has no anchor `#{anchor}`");
-    let is_on = |path: &str, anchor: &str| anchors.get(path).is_some_and(|it| it.contains(anchor));
-    if let Some((path, anchor)) = former_anchors::successor(to, anchor)
-        && is_on(path, anchor)
-    {
-        let help = if path == to {
-            format!("that section's anchor has changed: write `#{anchor}`")
-        } else {
-            format!("that section has moved: link to `{PAGES}/{path}#{anchor}`")
-        };
-        return Some(reference.problem(page, message).help(help));
-    }
-
     let names = known.iter().map(String::as_str);
     let help = did_you_mean(anchor, names.clone()).unwrap_or_else(|| match names.clone().count() {
         0 => "it has no anchors: remove the `#…`".to_owned(),

@@ -15,7 +15,7 @@ use crate::diagnostics::problem::{Code, Problem, did_you_mean};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
 use crate::manifest::read::subfolders;
 use crate::model::Route;
-use crate::quiz::{self, LessonKeys, Question, Quiz};
+use crate::quiz::{self, Draft, Question, Quiz};
 
 /// The attribute that lists the anchors that the script of quizzes forwards to another page.
 pub(super) const FORWARDED: &str = "data-questions";
@@ -27,8 +27,8 @@ const OUTLINES: &str = "checker/outlines";
 ///
 /// A question whose page does not exist stays in its chapter's `{{#quiz}}`.
 pub struct Lessons {
-    /// Each valid quiz file with its `lesson` keys, by the id of its chapter.
-    files: BTreeMap<String, (Source, LessonKeys)>,
+    /// Each valid quiz file with its questions, by the id of its chapter.
+    files: BTreeMap<String, (Source, Draft)>,
     root: PathBuf,
     outline: Option<Outline>,
 }
@@ -42,8 +42,8 @@ impl Lessons {
             let Ok(source) = Source::read(&root.join(&name), &name, TEXT_LIMIT) else {
                 continue;
             };
-            if let Ok((_, keys)) = quiz::parse_with_lessons(&source) {
-                files.insert(chapter, (source, keys));
+            if let Ok(draft) = quiz::parse(&source) {
+                files.insert(chapter, (source, draft));
             }
         }
         Lessons {
@@ -55,8 +55,7 @@ impl Lessons {
 
     /// The page that shows a question, unless its chapter's `{{#quiz}}` does.
     pub fn page(&self, question: &Question) -> Option<&Page> {
-        let mut files = self.files.values();
-        let (path, _) = files.find_map(|(_, keys)| keys.get(&question.id))?;
+        let path = question.lesson.as_ref()?;
         self.pages().find(|page| page.path == *path)
     }
 
@@ -82,9 +81,13 @@ impl Lessons {
 
     /// The ids of the chapters with questions for this page. After `rename`, the page can be in another chapter.
     pub fn chapters(&self, path: &str) -> Vec<String> {
+        let has_question = |draft: &Draft| {
+            let mut questions = draft.questions.iter();
+            questions.any(|drafted| drafted.question.lesson.as_deref() == Some(path))
+        };
         let files = self.files.iter();
         files
-            .filter(|(_, (_, keys))| keys.values().any(|(lesson, _)| lesson == path))
+            .filter(|(_, (_, draft))| has_question(draft))
             .map(|(chapter, _)| chapter.clone())
             .collect()
     }
@@ -93,8 +96,11 @@ impl Lessons {
     pub fn problems(&self, chapter: Option<&str>) -> Vec<Problem> {
         let is_wanted = |path: &str| chapter.is_none() || chapter == path.split('/').next();
         let mut problems = Vec::new();
-        for (_, (source, keys)) in self.files.iter().filter(|(id, _)| is_wanted(id)) {
-            for (path, span) in keys.values() {
+        for (_, (source, draft)) in self.files.iter().filter(|(id, _)| is_wanted(id)) {
+            for drafted in &draft.questions {
+                let (Some(path), Some(span)) = (&drafted.question.lesson, &drafted.lesson) else {
+                    continue;
+                };
                 problems.extend(
                     self.check_lesson(path)
                         .map(|it| it.at(source, span.clone(), "")),
@@ -116,7 +122,6 @@ impl Lessons {
     }
 
     /// Whether a release had this page, and the book no longer does. Such a path is not a typo.
-    #[doc(hidden)]
     pub fn is_former_page(&self, path: &str) -> bool {
         let link = format!("]({path})");
         let lists_it =

@@ -19,7 +19,6 @@ mod exercise;
 pub mod expand;
 mod figure;
 pub mod folds;
-mod former_anchors;
 mod generated;
 pub mod guides;
 mod html;
