@@ -250,9 +250,3 @@ impl Bank {
         outcome
     }
 }
-
-impl Bank {
-    /// Another name for [`Bank::INITIAL_BALANCE`].
-    #[deprecated(note = "use `INITIAL_BALANCE`")]
-    pub const AT_FIRST: u64 = Bank::INITIAL_BALANCE;
-}

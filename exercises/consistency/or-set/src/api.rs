@@ -55,7 +55,3 @@ pub enum Response {
     /// Everything on this node's list.
     List(BTreeSet<String>),
 }
-
-/// Another name for [`MESSAGES_PER_SECOND`].
-#[deprecated(note = "use `MESSAGES_PER_SECOND`")]
-pub const MESSAGES_IN_A_SECOND: u64 = MESSAGES_PER_SECOND;

@@ -63,7 +63,3 @@ pub enum Response {
     /// The complete set of suspected peers.
     Suspects(BTreeSet<NodeId>),
 }
-
-/// Another name for [`MESSAGES_PER_SECOND`].
-#[deprecated(note = "use `MESSAGES_PER_SECOND`")]
-pub const MESSAGES_A_SECOND: u64 = MESSAGES_PER_SECOND;
