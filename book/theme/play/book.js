@@ -1,10 +1,10 @@
 // Replaces the recorded run of every `{{#play}}` with a board. Where WebAssembly cannot be loaded, the recording stays.
 (() => {
   "use strict";
-  const { Board, StagedGame, compile, decode, demo, guide, make, part, protocols, still, suiteIn } = Faultline;
+  const { Board, StagedGame, compile, decode, demo, guide, make, migrated, part, protocols, still, suiteIn } = Faultline;
   if (typeof WebAssembly === "undefined" || location.protocol === "file:" || location.pathname.endsWith("/print.html")) return;
   // An edition's own `book.toml` may list only some of the board's scripts. Its readers get the recordings.
-  if (!still) return console.warn("Boards need more scripts. Copy `additional-css` and `additional-js` from Faultline's book/book.toml.");
+  if (!still || !migrated) return console.warn("Boards need more scripts. Copy `additional-css` and `additional-js` from Faultline's book/book.toml.");
 
   const modules = {};
   // mdBook defines `path_to_root`.
@@ -18,7 +18,7 @@
     const stages = items.map(({ dataset }) => dataset);
     const games = {};
     for (const name of [wrong, right].filter(Boolean))
-      await (games[name] = await StagedGame.of(suiteIn(await load(module), name))).prepare(list?.dataset ?? {}, stages);
+      await (games[name] = await StagedGame.of(migrated(suiteIn(await load(module), name)))).prepare(list?.dataset ?? {}, stages);
     const showHow = async () => {
       await games[wrong].startAnswer(plan);
       board.network.element.scrollIntoView({ block: "nearest" });

@@ -15,10 +15,9 @@
   const SKEW = 1_000_000; // how far the reader can set a clock ahead
   const REWIND = 60; // how many single steps can be undone after entering a run in the middle
 
-  // A plan writes the loss of a machine as a crash with this `sync` (checker/formats/src/released/faults.rs).
-  const MACHINE_LOSS = 2 ** 32 - 1;
-  const isMachineLoss = (fault) => fault.sync === MACHINE_LOSS;
-  const waitsForSync = (fault) => fault.sync && !isMachineLoss(fault);
+  const waitsForSync = (fault) => Boolean(fault.sync);
+  // The latest fault that took this node down, with or without its disk.
+  const lastOutage = (faults, node) => faults.findLast((it) => it.node === node && ["crash", "lose-machine"].includes(it.fault));
 
   // Plans contain 64-bit numbers, which JavaScript would round.
   const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*/g;
@@ -158,7 +157,8 @@
 
   // The pattern of the plan's latest crash of this node that has happened.
   function lastCrash({ plan, happened }, node) {
-    const crash = { fault: "crash", node, at: find({ faults: happened }, { fault: "crash", node })?.at };
+    const { fault = "crash", at } = lastOutage(happened, node) ?? {};
+    const crash = { fault, node, at };
     return find(plan, crash) && crash;
   }
 
@@ -226,6 +226,9 @@
         ended,
         left: events - snapshot.events,
         trace: JSON.parse(snapshot.trace),
+        // Only the clients of the plan wait for their answers before they call again.
+        busy: snapshot.busy.flatMap(({ planned }) => planned ?? []),
+        waiting: snapshot.busy,
       };
       moment.pending = snapshot.pending
         .filter(({ kind, at }) => kind !== "fault" || !this.cuts(moment).some(({ end }) => end === at))
@@ -306,8 +309,8 @@
       const of = (...kinds) => own.filter(({ fault }) => kinds.includes(fault));
       const longest = (...kinds) => Math.max(0, ...of(...kinds).map(({ extra, down, start, end }) => extra ?? down ?? end - start));
       const losses = of("lose").length;
-      const lostMachines = own.filter(isMachineLoss).length;
-      const crashes = of("crash").length - lostMachines;
+      const lostMachines = of("lose-machine").length;
+      const crashes = of("crash").length;
       return [
         !explored &&
           !allowed.partition &&
@@ -321,7 +324,7 @@
         longest("partition") > allowed.partition && `cut the network for ${time(longest("partition"))}`,
         crashes > allowed.crashes && `caused ${crashes} crashes`,
         lostMachines > allowed.machineLosses && `destroyed ${lostMachines} machines`,
-        longest("crash") > SLACK + allowed.down && `kept a node down for ${time(longest("crash"))}`,
+        longest("crash", "lose-machine") > SLACK + allowed.down && `kept a node down for ${time(longest("crash", "lose-machine"))}`,
       ].filter(Boolean);
     }
 
@@ -524,14 +527,13 @@
         ((!machineLosses || (crashOf && !crashOf.includes(node))) && "This scenario's promise does not cover the loss of this machine.") ||
         (rebuilding !== node && `${names[rebuilding]} has not rebuilt yet. Until it has, no other machine can be lost.`) ||
         (nodes[node].doomed && `${names[node]} is already set to crash at its next sync.`);
-      return { why, take: () => this.only((plan, at) => plan.faults.push({ fault: "crash", node, at, down, sync: MACHINE_LOSS })) };
+      return { why, take: () => this.only((plan, at) => plan.faults.push({ fault: "lose-machine", node, at, down })) };
     }
 
     // Whether this node has lost its machine, and the replacement has not started yet.
     awaitsReplacement(node) {
       const { nodes, happened } = this.moment;
-      const crash = find({ faults: happened }, { fault: "crash", node });
-      return nodes[node].state === null && crash !== undefined && isMachineLoss(crash);
+      return nodes[node].state === null && lastOutage(happened, node)?.fault === "lose-machine";
     }
 
     restart(node) {

@@ -31,19 +31,20 @@
     const listeners = game.spans("lying").find(isOwn)?.["heard-by"];
     if (listeners) return listeners.length ? `liar, heard by ${listeners.map((peer) => names[peer]).join(", ")}` : "silent liar";
 
-    // A plan sets its clocks before the trace begins. A skew of zero only adds nodes.
-    const skews = moment.plan.faults.filter((/** @type {any} */ { fault, offset, drift }) => fault === "skew" && (offset || drift));
+    // A plan sets its clocks before the trace begins.
+    const skews = moment.plan.faults.filter((/** @type {any} */ { fault }) => fault === "skew");
     return [...game.spans("skewed"), ...skews].some(isOwn) ? "wrong clock" : "";
   }
 
   /** A node's latest request and its response, in words. @param {any} game @param {number} node */
-  function latestCall({ moment: { trace, busy } }, node) {
-    /** @type {{ node: number, client: number, request: string, response: string | null }[]} */
+  function latestCall({ moment: { trace, waiting } }, node) {
+    /** @type {{ node: number, client: object, request: string, response: string | null }[]} */
     const calls = [...trace.calls].reverse();
     const call = calls.find((call) => call.node === node);
     if (!call) return undefined;
 
-    const isWaiting = busy.includes(call.client) && calls.find(({ client }) => client === call.client) === call;
+    const isCaller = (/** @type {object} */ client) => JSON.stringify(client) === JSON.stringify(call.client);
+    const isWaiting = waiting.some(isCaller) && calls.find(({ client }) => isCaller(client)) === call;
     const response = call.response ? make("b", {}, sayResponse(call)) : make("em", {}, isWaiting ? "waiting" : "no answer");
     return make("span", { class: "play-call" }, make("span", {}, sayLabel(call.request)), " → ", response);
   }

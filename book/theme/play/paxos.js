@@ -22,7 +22,7 @@
     const offered = nodes.map(() => new Map());
     let next = 0;
     events.forEach(({ node, what }, index) => {
-      if (what.kind === "crash") proposers[node] = { role: "acceptor" };
+      if (["crash", "machine-loss"].includes(what.kind)) proposers[node] = { role: "acceptor" };
       if (what.kind === "reply") proposers[node] = { role: "learner", value: calls[what.call].response?.match(/\d+/)?.[0] };
       if (what.kind === "deliver") {
         const { kind, ballot, value, from } = messages[what.message];

@@ -59,7 +59,7 @@
 
     /** Adds nodes, in the way of checker/simulator/src/suite/cluster_size.rs. @param {number} count */
     async grow(count) {
-      await super.start({ ...this.given, faults: [{ fault: "skew", node: count - 1, offset: 0, drift: 0 }] });
+      await super.start({ ...this.given, faults: [{ fault: "cluster-size", last: count - 1 }] });
       for (let node = this.about.names.length; node < count; node++)
         for (const { routes } of this.deck) routes.push(...routes.map((/** @type {object} */ route) => ({ ...route, node })));
       this.about.names = this.names;

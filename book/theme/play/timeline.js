@@ -6,10 +6,7 @@
   const ROW = 24; // pixels of a row with one line, as in the style sheet
   const ROWS = 50;
   const MOST_SENTENCES = 4; // about one step
-  const SCRIPT = 1000; // the first client that belongs to the scenario's check
-  // How a trace marks the loss of a machine and the end of a rebuild (checker/formats/src/released/events.rs).
-  const MACHINE = "(the whole machine)";
-  const REBUILT = "the rebuild ends here";
+  const CAPTIONS = { "broken-assumption": "what if: ", "torn-write": "torn write: " };
 
   const hue = (node) => `play-hue-${node % 6}`;
 
@@ -27,12 +24,10 @@
     return `${subject} ${object} from ${listed(origins)}`;
   }
 
-  const isMachineLoss = ({ what }) => what.kind === "crash" && what.lost[0] === MACHINE;
-
   function startsReplacement(events, restart) {
     const earlier = events.slice(0, events.indexOf(restart));
-    const crash = earlier.findLast(({ node, what }) => node === restart.node && what.kind === "crash");
-    return crash !== undefined && isMachineLoss(crash);
+    const crash = earlier.findLast(({ node, what }) => node === restart.node && ["crash", "machine-loss"].includes(what.kind));
+    return crash?.what.kind === "machine-loss";
   }
 
   // A name from the code, such as `Have` or `Stored`, can be any part of speech. So a sentence
@@ -43,7 +38,7 @@
     const call = calls[what.call];
     switch (what.kind) {
       case "request":
-        return `A ${call.client < SCRIPT ? "client" : "test client"} sends the request “${sayLabel(call.request)}” to ${name}`;
+        return `A ${"planned" in call.client ? "client" : "test client"} sends the request “${sayLabel(call.request)}” to ${name}`;
       case "reply":
         return `${name} ${responds(call)}`;
       case "deliver":
@@ -51,9 +46,10 @@
       case "timer":
         return `The timer “${sayLabel(what.timer)}” fires at ${name}`;
       case "note":
-        return what.text === REBUILT ? `${name} has rebuilt` : `${name} logs “${saySentence(what.text, nodes)}”`;
+        return what.note === "rebuilt" ? `${name} has rebuilt` : `${name} logs “${saySentence((CAPTIONS[what.note] ?? "") + what.text, nodes)}”`;
+      case "machine-loss":
+        return `${name}'s machine is destroyed, along with its disk`;
       case "crash": {
-        if (isMachineLoss(event)) return `${name}'s machine is destroyed, along with its disk`;
         const keys = listed(what.lost.map((key) => `“${key}”`));
         return keys ? `${name} crashes and loses its unsynced writes to ${keys}` : `${name} crashes`;
       }
@@ -124,7 +120,7 @@
     let told = sentences(moment.trace, all);
     // Of a long stretch, the responses matter most.
     if (told.length > MOST_SENTENCES) {
-      const important = all.filter(({ kind }) => ["reply", "crash", "restart", "note"].includes(kind));
+      const important = all.filter(({ kind }) => ["reply", "crash", "machine-loss", "restart", "note"].includes(kind));
       told = sentences(moment.trace, important.slice(-MOST_SENTENCES));
     }
     return (

@@ -6,10 +6,10 @@ mod incident;
 mod libraries;
 mod warnings;
 
+use serde_json::Value;
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
 
-use course::quiz::hunt::Hunt;
 use testkit::Course;
 
 /// A course without exercises around the real simulator. Its folder stays, so that a second run compiles less.
@@ -226,9 +226,7 @@ fn a_hunt_has_one_right_answer(course: &Course) {
     let mut told = vec![record(), record()];
     let recorded = course.read(file);
     assert_eq!(recorded.matches("ith that bug").count(), 3, "{recorded}");
-    let mut released: Hunt = serde_json::from_str(&recorded).unwrap();
-    released.format = 1;
-    course.write(file, serde_json::to_string(&released).unwrap());
+    course.write(file, in_format_1(&recorded));
     let verified = course.run(&["verify", "outlet", "--only", "stories"]);
     assert!(
         verified.contains("✓ hunt") && !verified.contains("✗ recordings"),
@@ -237,14 +235,11 @@ fn a_hunt_has_one_right_answer(course: &Course) {
     course.replace(patch, "comes last", "wins");
     told.push(course.run(&["record", "outlet", "--check"]));
 
-    let mut hunt: Hunt = serde_json::from_str(&course.read(file)).unwrap();
-    let case = &mut hunt.cases[0];
-    told.extend(
-        case.survivors
-            .iter()
-            .map(|bug| format!("survivor: {}\n", bug.slug)),
-    );
-    case.survivors[0] = case.culprit.clone();
+    let mut hunt: Value = serde_json::from_str(&course.read(file)).unwrap();
+    let case = &mut hunt["cases"][0];
+    let survivors = case["survivors"].as_array().unwrap().iter();
+    told.extend(survivors.map(|bug| format!("survivor: {}\n", bug["slug"].as_str().unwrap())));
+    case["survivors"][0] = case["culprit"].clone();
     course.write(file, serde_json::to_string(&hunt).unwrap());
     let verified = course.run(&["verify", "outlet"]);
     let (_, failed) = verified.split_once("✗ hunt").expect(&verified);
@@ -500,4 +495,17 @@ fn a_save_is_verified_again() {
     );
     running.kill().unwrap();
     running.wait().unwrap();
+}
+
+/// A hunt of a function, as the first releases stored it.
+fn in_format_1(hunt: &str) -> String {
+    let mut hunt: Value = serde_json::from_str(hunt).unwrap();
+    for case in hunt["cases"].as_array_mut().unwrap() {
+        let case = case.as_object_mut().unwrap();
+        let steps = case.remove("operations").unwrap();
+        case.remove("faults");
+        case.insert("steps".to_owned(), steps);
+        case["picture"] = serde_json::json!({ "text": case["picture"]["table"] });
+    }
+    serde_json::json!({ "format": 1, "cases": hunt["cases"] }).to_string()
 }

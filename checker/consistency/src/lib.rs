@@ -7,7 +7,6 @@
 
 mod calls;
 mod causal;
-mod deprecated;
 mod error;
 mod relation;
 mod session;

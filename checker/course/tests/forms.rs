@@ -5,7 +5,7 @@ use std::fmt::Debug;
 use formats::plan::{Fault, MessageKey, PlannedOperation, TimerKey};
 use formats::record::{Difference, Effort, Place, Run, Verdict};
 use formats::trace::{
-    Fate, TraceCall, TraceEvent, TraceEventKind, TraceMessage, TraceSpan, TraceSpanKind,
+    EventKind, Fate, TraceCall, TraceEvent, TraceMessage, TraceSpan, TraceSpanKind,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -26,7 +26,7 @@ fn what_is_read_is_written_the_same() {
     same::<TraceEvent>(
         r#"{"at":1000,"node":0,"what":{"kind":"sync"},"state":"Backup { copy: 1 }"}"#,
     );
-    same::<TraceEventKind>(r#"{"kind":"crash","lost":["term"]}"#);
+    same::<EventKind>(r#"{"kind":"crash","lost":["term"]}"#);
     same::<TraceMessage>(
         r#"{"from":0,"to":1,"sent":0,"fate":{"kind":"lost"},"label":"Ping","contents":"Ping","copy-of":null,"delayed":null,"cause":null}"#,
     );

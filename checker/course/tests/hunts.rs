@@ -5,7 +5,7 @@ use std::fs;
 use course::book::expand::Expansion;
 use course::diagnostics::source::Source;
 use course::model::Exercise;
-use course::quiz::hunt::{self, FILE, FORMAT, Hunt};
+use course::quiz::hunt::{self, FILE, FORMAT};
 use testkit::root;
 
 const GENERAL: &str = "It fails only in other runs";
@@ -38,11 +38,7 @@ fn a_file_without_reasons_gets_a_general_sentence() {
     let course = course::read(&root()).unwrap();
     let mut exercise = course::select(&course, "ask-again").unwrap().clone();
     let cases = hunt::read(&course.root, &exercise).unwrap();
-    let json = serde_json::to_string(&Hunt {
-        format: FORMAT,
-        cases,
-    })
-    .unwrap();
+    let json = serde_json::json!({ "format": FORMAT, "cases": cases }).to_string();
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join(FILE), json).unwrap();
     exercise.folder = folder.path().to_owned();

@@ -50,7 +50,7 @@ impl Mode {
 
     /// Returns the mode that records this trace again from its plan.
     pub fn to_repeat(trace: &Trace) -> Mode {
-        match BrokenAssertion::of(trace) {
+        match trace.broken_assertion() {
             Some(assertion) if assertion.ends_run => Mode::Stop,
             Some(_) => Mode::Check,
             None => Mode::Off,

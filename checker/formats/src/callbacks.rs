@@ -39,15 +39,15 @@ pub fn callbacks(trace: &Trace) -> Vec<Callback<'_>> {
     let mut timers = BTreeMap::new();
     for (index, event) in trace.events.iter().enumerate() {
         let Some(node) = event.node else { continue };
-        if event.kind().begins_callback() {
+        if event.what.begins_callback() {
             if event.gap.is_some() {
                 timers.retain(|(owner, _), _| *owner != node);
             }
-            let source = match event.kind() {
-                Deliver { message } => trace.messages[message]
+            let source = match &event.what {
+                Deliver { message } => trace.messages[*message]
                     .cause
                     .and_then(|it| beginning_at(&all, it)),
-                Timer { timer } => timers.remove(&(node, timer)),
+                Timer { timer } => timers.remove(&(node, timer.as_str())),
                 _ => None,
             };
             for set in &event.timers {
@@ -71,8 +71,8 @@ pub fn callbacks(trace: &Trace) -> Vec<Callback<'_>> {
             continue;
         };
         callback.after = event.state.as_deref().unwrap_or(callback.after);
-        match event.kind() {
-            Reply { call } => callback.answered.push(call),
+        match &event.what {
+            Reply { call } => callback.answered.push(*call),
             Write { .. } => callback.is_synced = Some(false),
             Sync => callback.is_synced = Some(true),
             Note(note) => callback.has_note |= note.on_fault().is_none(),

@@ -7,10 +7,7 @@ use crate::event::EventKind;
 use crate::trace::Trace;
 
 /// The calls and nodes that a failure is about. Stories choose their rows by it.
-///
-/// [`Trace`] cannot get another field, so this is stored as JSON in the otherwise unused `state` of the violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Evidence {
     /// The way in which the promise was broken.
     pub kind: FailureKind,
@@ -22,14 +19,10 @@ pub struct Evidence {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub peeks: Vec<usize>,
-    /// For an isolation anomaly: transactions that must each precede the next, while the last must precede the first.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub cycle: Vec<Dependency>,
 }
 
 /// A transaction in a cycle, and why it must precede the next one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Dependency {
     /// Its name in the text of the failure: `T1`.
     pub name: String,
@@ -64,7 +57,6 @@ impl Evidence {
             calls,
             nodes,
             peeks: Vec::new(),
-            cycle: Vec::new(),
         }
     }
 
@@ -91,11 +83,11 @@ impl Evidence {
         trace
             .events
             .iter()
-            .rposition(|event| match (self.kind, event.kind()) {
+            .rposition(|event| match (self.kind, &event.what) {
                 (
                     FailureKind::WrongAnswer | FailureKind::MissedDeadline,
                     EventKind::Reply { call },
-                ) => self.calls.first() == Some(&call),
+                ) => self.calls.first() == Some(call),
                 (FailureKind::WrongStep, _) => {
                     event.node.is_some() && Some(event.at) == trace.violation
                 }

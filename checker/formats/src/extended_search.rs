@@ -14,11 +14,12 @@ pub const MOST_PARTS: u64 = 200;
 
 /// What a standard scenario has not tried in the runs that have just passed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-#[non_exhaustive]
+#[serde(default, rename_all = "kebab-case")]
 pub struct SearchNote {
     /// The number of parts that follow. A part itself has none.
     pub parts: u64,
-    /// The declared cluster sizes and faults that no run had, such as `4 nodes` or `pauses`.
-    pub unused: Vec<String>,
+    /// The declared cluster sizes that no run had.
+    pub unused_sizes: Vec<usize>,
+    /// The names of the declared faults that no run had, such as `pauses`.
+    pub unused_faults: Vec<String>,
 }

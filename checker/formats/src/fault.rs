@@ -1,8 +1,5 @@
 //! Faults, and all that differs by their kind outside a run: names, nodes, times and milder forms.
 //!
-//! The simulator works with this [`Fault`], which can gain variants. Plans and suites have the
-//! released one, and [`released::faults`](crate::released::faults) converts between the two.
-//!
 //! # Adding a kind of fault
 //!
 //! A model that only changes the effect of existing faults, such as torn writes, needs no variant.
@@ -11,14 +8,12 @@
 //! | file | what to add |
 //! |---|---|
 //! | this one | the variant, with its name, nodes, times and milder forms |
-//! | `formats/src/released/faults.rs` | its entry in a plan: a released variant with values that no existing plan needs |
 //! | `simulator/src/world/inject.rs` | its effect, as a call of the part whose state it changes |
 //! | `simulator/src/story/words.rs` | its description |
 //! | `simulator/src/faults/` | the method of `Faults` that declares it, and the runs that choose it |
 //!
-//! `cargo clippy` reports missing arms in the first four. It does not notice a missing arm for
-//! decoding, so add the entry to the test in `formats/tests/plans.rs`, and to `docs/formats.md`. If
-//! the fault takes a node down, add it to `takes_down`, and check each use of `Fault::Crash`.
+//! The compiler reports missing arms in the first three. If the fault takes a node down, add it to
+//! `takes_down`, and check each use of `Fault::Crash`.
 //!
 //! If the fault should look different from the existing ones, check these files, too:
 //!
@@ -28,7 +23,7 @@
 //! | `story/src/timeline/steps/` | its timeline row |
 //! | `simulator/src/examine/charted.rs` | its chart band |
 //! | `runner/src/grading/ranking.rs` | its rank in `PLAINEST_FIRST` |
-//! | `runner/src/released/hints.rs` | the words that hints use for it, in `MEANT` |
+//! | `runner/src/grading/hint_topics.rs` | the words that hints use for it, in `MEANT` |
 //! | `live/src/storm/replay/sketch.rs` | its role in storms |
 //!
 //! A new mark in a picture needs a style in `player.css`, and a new band needs a pattern in
@@ -40,77 +35,133 @@ use serde::{Deserialize, Serialize};
 
 use crate::{NodeId, Time};
 
-/// One fault. Variants without a comment mean the same as in [`plan::Fault`](crate::plan::Fault).
-/// Lengths are in microseconds.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-#[allow(missing_docs)]
+/// One fault.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(
+    deny_unknown_fields,
+    tag = "fault",
+    rename_all = "kebab-case",
+    rename_all_fields = "kebab-case"
+)]
 pub enum Fault {
+    /// The message never arrives.
     Lose {
+        /// The message.
         message: MessageKey,
     },
+    /// The message arrives a second time, `extra` microseconds after the first.
     Duplicate {
+        /// The message.
         message: MessageKey,
+        /// The delay of the duplicate, in microseconds.
         extra: u64,
     },
+    /// The message arrives `extra` microseconds late.
     Delay {
+        /// The message.
         message: MessageKey,
+        /// The delay, in microseconds.
         extra: u64,
     },
-    /// Every message on the link arrives `extra` late, until the run is healed.
+    /// Every message on the link arrives `extra` microseconds late, until the run is healed.
     SlowLink {
+        /// The sender.
         from: NodeId,
+        /// The receiver.
         to: NodeId,
+        /// The delay, in microseconds.
         extra: u64,
     },
+    /// The timer fires `extra` microseconds late. Timers never fire early, but a busy machine can delay them.
     Late {
+        /// The timer.
         timer: TimerKey,
+        /// The delay, in microseconds.
         extra: u64,
     },
+    /// Messages between two groups of nodes are lost for a while.
     Partition {
+        /// One group.
         from: Vec<NodeId>,
+        /// The other group.
         to: Vec<NodeId>,
+        /// Whether only messages from `from` to `to` are lost.
         one_way: bool,
+        /// When the partition begins.
         start: Time,
+        /// When the partition heals.
         end: Time,
     },
+    /// The node loses its memory. It restarts from its disk `down` microseconds later.
     Crash {
+        /// The node.
         node: NodeId,
+        /// The time of the crash.
         at: Time,
+        /// How long the node stays down, in microseconds. `None` if it never restarts.
         down: Option<u64>,
+        /// If set, the node crashes in the middle of a callback, at one of its syncs: number `sync` from `at` on, if it
+        /// gets that far within `down`. Everything that the callback did before the crash has happened, and nothing
+        /// after it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
         sync: Option<u32>,
     },
+    /// The crash at this time loses all unsynced writes.
     LoseUnsynced {
+        /// The node.
         node: NodeId,
+        /// The time of the crash.
         at: Time,
     },
     /// Like a crash, but the disk is gone, too. After `down`, a replacement starts under the same
-    /// id. Rules and reports count it among the crashes.
+    /// id. This has no effect while the node is down or another is rebuilding, or among fewer than
+    /// three nodes. Rules and reports count it among the crashes.
     LoseMachine {
+        /// The node.
         node: NodeId,
+        /// The time of the loss.
         at: Time,
+        /// The microseconds until the replacement starts. `None` if it never does.
         down: Option<u64>,
     },
+    /// The node is paused: whatever should reach it during the pause reaches it at the end.
     Pause {
+        /// The node.
         node: NodeId,
+        /// When the pause begins.
         start: Time,
+        /// When the pause ends.
         end: Time,
+        /// Whether the node handles its timers and client requests first when it resumes, before the messages that
+        /// arrived during the pause. Otherwise it handles everything in the original order.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         messages_last: bool,
     },
+    /// The node's clock is wrong for the whole run.
     Skew {
+        /// The node.
         node: NodeId,
+        /// How far the clock is ahead, in microseconds; negative if it is behind.
         offset: i64,
+        /// How much too fast the clock runs, in parts per million; negative if it is too slow.
         drift: i32,
     },
+    /// The node lies for the rest of the run: two copies of it run under its id, and get different requests. Both hear
+    /// what is sent to the node. A later `Lie` of the same node changes who hears them.
     Lie {
+        /// The node.
         node: NodeId,
+        /// When the lie begins.
         at: Time,
+        /// The nodes that hear the first copy.
         first: Vec<NodeId>,
+        /// The nodes that hear the second copy. To a node in neither list, the liar is silent.
         second: Vec<NodeId>,
     },
     /// The cluster has the nodes up to `last`, whose clock starts out correct. This is a fault so
     /// that shrinking can remove it. Rules and reports count it among the faults of clocks.
     ClusterSize {
+        /// The node with the highest id.
         last: NodeId,
     },
 }
@@ -138,6 +189,11 @@ impl Fault {
     /// Names the fault without its nodes, times and numbers: `a lost message`.
     pub fn noun(&self) -> &'static str {
         self.names().0
+    }
+
+    /// Returns whether something goes wrong. Otherwise, it only sets the size of the cluster.
+    pub fn is_injected(&self) -> bool {
+        !matches!(self, Fault::ClusterSize { .. })
     }
 
     /// Returns the family of the fault.
@@ -447,17 +503,17 @@ fn round_values(value: u64, round: u64) -> impl Iterator<Item = u64> {
 /// The kinds of faults that a plan can have: those that begin and end at a time of their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FaultKind {
-    /// A [`Fault::Partition`](crate::plan::Fault::Partition) in both directions.
+    /// A [`Fault::Partition`] in both directions.
     Partition,
-    /// A [`Fault::Partition`](crate::plan::Fault::Partition) in one direction.
+    /// A [`Fault::Partition`] in one direction.
     OneWayPartition,
-    /// [`Fault::Crash`](crate::plan::Fault::Crash).
+    /// [`Fault::Crash`].
     Crash,
-    /// [`Fault::Pause`](crate::plan::Fault::Pause).
+    /// [`Fault::Pause`].
     Pause,
-    /// [`Fault::Skew`](crate::plan::Fault::Skew).
+    /// [`Fault::Skew`].
     Skew,
-    /// [`Fault::Lie`](crate::plan::Fault::Lie).
+    /// [`Fault::Lie`].
     Lie,
 }
 

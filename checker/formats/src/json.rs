@@ -5,6 +5,7 @@
 use serde_json::{Result, Value};
 
 use crate::analysis::Analysis;
+use crate::migrations::migrate_plan;
 use crate::plan::Plan;
 use crate::record::Line;
 use crate::sample::SampledRun;
@@ -16,10 +17,12 @@ pub fn read_value(text: &str) -> Result<Value> {
     serde_json::from_str(text)
 }
 
-/// Parses a plan, of any format number.
+/// Parses a plan, and migrates it if its format is an earlier one. The caller checks for a later one.
 #[inline(never)]
 pub fn read_plan(text: &str) -> Result<Plan> {
-    serde_json::from_str(text)
+    let mut plan = serde_json::from_str(text)?;
+    migrate_plan(&mut plan);
+    Ok(plan)
 }
 
 /// The text of a plan's file.

@@ -13,17 +13,21 @@ pub mod breakpoint;
 pub mod callbacks;
 pub mod chart;
 #[doc(hidden)]
+pub mod check_message;
+mod client;
+#[doc(hidden)]
 pub mod cost_note;
 #[doc(hidden)]
 pub mod debrief;
 pub mod diagram;
-#[doc(hidden)]
-pub mod event;
+mod event;
 pub mod evidence;
 #[doc(hidden)]
 pub mod extended_search;
+mod failure;
+mod fault;
 #[doc(hidden)]
-pub mod fault;
+pub mod folding;
 #[doc(hidden)]
 pub mod gaps;
 #[doc(hidden)]
@@ -34,20 +38,15 @@ pub mod json;
 pub mod label;
 #[doc(hidden)]
 pub mod micros;
+mod migrations;
 mod node_id;
 #[doc(hidden)]
-pub mod notes;
-#[doc(hidden)]
 pub mod order;
-#[doc(hidden)]
-pub mod panic_site;
 mod plain;
 pub mod plan;
 #[doc(hidden)]
 pub mod plural;
 pub mod record;
-#[doc(hidden)]
-pub mod released;
 #[doc(hidden)]
 pub mod run_kinds;
 #[doc(hidden)]

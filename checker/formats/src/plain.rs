@@ -2,9 +2,7 @@
 
 use std::fmt;
 
-use crate::assertion::BrokenAssertion;
-use crate::record::{Difference, Place, Run, Story, Verdict};
-use crate::released::Side;
+use crate::record::{Cause, Difference, Place, Run, Story, Verdict};
 
 const NOT_DETERMINISTIC_ADVICE: &str = "  \
   The usual causes are acting in the order of a `HashMap` or `HashSet`, a real
@@ -24,24 +22,24 @@ impl fmt::Display for Verdict {
             Verdict::NotImplemented(Place { file, line, text }) => {
                 write!(f, "not implemented yet: {text}\n  {file}:{line}")
             }
-            Verdict::NotDeterministic(Difference { run, first, second }) => {
+            Verdict::NotDeterministic(Difference {
+                run,
+                first,
+                second,
+                cause,
+            }) => {
                 writeln!(f, "not deterministic: two runs of {run} differ\n")?;
-                let [first, second] = [first, second].map(|it| Side::decode(it));
-                let pairs = first.event.chars().zip(second.event.chars());
+                let pairs = first.chars().zip(second.chars());
                 let same = pairs.take_while(|(one, other)| one == other).count();
-                write_field(f, "First", first.event, None)?;
-                write_field(
-                    f,
-                    "Second",
-                    second.event,
-                    (first.event != second.event).then_some(same),
-                )?;
-                if let Some((method, input)) = first.callback.or(second.callback) {
-                    write_field(f, "In", &format!("{method}({input})"), None)?;
+                write_field(f, "First", first, None)?;
+                write_field(f, "Second", second, (first != second).then_some(same))?;
+                if let Some(Cause { callback, with }) = cause {
+                    write_field(f, "In", &format!("{callback}({with})"), None)?;
                 }
                 write!(f, "\n{NOT_DETERMINISTIC_ADVICE}")
             }
             Verdict::SuiteFault(text) => write!(f, "the suite is at fault: {text}"),
+            Verdict::UnfitPlan(text) => write!(f, "the saved plan cannot be replayed: {text}"),
         }
     }
 }
@@ -81,7 +79,7 @@ impl fmt::Display for Story {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut label = "Promise";
         if let Some(trace) = &self.trace
-            && let Some(assertion) = BrokenAssertion::of(trace)
+            && let Some(assertion) = trace.broken_assertion()
         {
             if assertion.ends_run {
                 label = "Assertion";

@@ -7,7 +7,7 @@
 //! # use formats as simulator;
 //! use simulator::record::{Line, Verdict};
 //!
-//! # let record = r#"{"line":"started","format":1,"token":"7f","scenario":"reads"}
+//! # let record = r#"{"line":"started","format":2,"token":"7f","scenario":"reads"}
 //! # {"line":"progress","done":16,"of":500}
 //! # {"line":"finished","token":"7f","verdict":{"outcome":"passed"},"effort":
 //! # {"schedules":0,"seeds":500,"shrinks":0,"events":900,"messages":0}}"#.replace(":\n", ":");
@@ -17,14 +17,19 @@
 //! # Ok::<(), serde_json::Error>(())
 //! ```
 
+use std::fmt;
+
 use serde::{Deserialize, Serialize};
 
 use crate::Chart;
+use crate::assertion::AssertionNote;
+use crate::cost_note::CostNote;
+use crate::extended_search::SearchNote;
 use crate::plan::Plan;
 use crate::trace::Trace;
 
-/// The [`Line`] format that this version reads and writes.
-pub const RECORD_FORMAT: u32 = 1;
+/// The [`Line`] format that this version writes.
+pub const RECORD_FORMAT: u32 = 2;
 
 /// Names the file that a suite writes its lines to.
 pub const RECORD_VARIABLE: &str = "FAULTLINE_RECORD";
@@ -106,18 +111,7 @@ pub enum Line {
         steps: u32,
     },
     /// A callback is about to run. Written only in journal mode.
-    Entering {
-        /// The node's name.
-        node: String,
-        /// `on_start`, `on_request`, `on_message` or `on_timer`.
-        callback: String,
-        /// The `Debug` text of the callback's input.
-        with: String,
-        /// The simulated time in words, independent of the node's clock.
-        at: String,
-        /// The run, in words: `seed 17`, `schedule 4`.
-        run: String,
-    },
+    Entering(Invocation),
     /// The callback has returned. Written only in journal mode.
     Left,
     /// A long run is still making progress.
@@ -130,7 +124,46 @@ pub enum Line {
         verdict: Box<Verdict>,
         /// The effort that the verdict took.
         effort: Effort,
+        /// What the suite reports beside the verdict.
+        #[serde(default)]
+        notes: Box<Notes>,
     },
+}
+
+/// A call of the learner's code: of a node's callback, or of a function under test.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Invocation {
+    /// The node's name; `None` for a function.
+    pub node: Option<String>,
+    /// The name of the callback, such as `on_timer`, or of the function.
+    pub callback: String,
+    /// The `Debug` text of its input.
+    pub with: String,
+    /// The simulated time in words, independent of the node's clock; `None` for a function.
+    pub at: Option<String>,
+    /// The run, unless the call is outside of any.
+    pub run: Option<Run>,
+}
+
+/// What a suite reports beside its verdict. Default: nothing.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
+pub struct Notes {
+    /// What made a pass expensive, or cut its search short.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cost: Option<CostNote>,
+    /// What the pass of a standard scenario has not tried.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub search: Option<SearchNote>,
+    /// The run that broke an assertion of the nodes soonest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub assertion: Option<AssertionNote>,
+    /// Whether the nodes of a pass communicate over connections.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub uses_connections: bool,
+    /// Whether the specification of a pass has crashes, and says which responses are rejections.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_crashes_and_rejections: bool,
 }
 
 /// The result of a scenario.
@@ -151,6 +184,8 @@ pub enum Verdict {
     NotDeterministic(Difference),
     /// The suite itself is at fault, not the learner. For example, a declared fault never occurred.
     SuiteFault(String),
+    /// The saved plan does not fit its scenario, for this reason.
+    UnfitPlan(String),
 }
 
 /// A place in the source code, and the message from there.
@@ -169,12 +204,24 @@ pub struct Place {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Difference {
-    /// The run, in words: `seed 17 of 500`.
-    pub run: String,
+    /// The run.
+    pub run: Run,
     /// What the first run did there.
     pub first: String,
     /// What the second run did there.
     pub second: String,
+    /// The callback that caused it, if that is known.
+    pub cause: Option<Cause>,
+}
+
+/// The callback in which two runs differed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Cause {
+    /// Its name, such as `on_timer`.
+    pub callback: String,
+    /// The `Debug` text of its input.
+    pub with: String,
 }
 
 /// The most faults that a reader can follow in one story.
@@ -194,6 +241,12 @@ pub struct Story {
     pub run: Run,
     /// The faults that cause the failure, in words, in time order.
     pub faults: Vec<String>,
+    /// Their number. One line of `faults` can sum up many that a script causes.
+    pub fault_count: usize,
+    /// If there are more lines than [`READABLE_FAULTS`]: a list in which each also stands for the
+    /// later ones that differ only in their numbers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folded_faults: Option<Vec<String>>,
     /// The operations that cause the failure, in words, in time order.
     pub operations: Vec<String>,
     /// What one operation is called, such as `write`, `call` or `step`; for "two faults and one write are enough".
@@ -201,6 +254,8 @@ pub struct Story {
     /// The Unicode diagram, at most 80 columns wide. For functions, the table that the suite builds with
     /// `row`, if any.
     pub diagram: Vec<String>,
+    /// The number of rows in `diagram`, without its header and remarks. A chart has none.
+    pub rows: usize,
     /// The plan that replays it.
     pub plan: Plan,
     /// The run as data, or `None` for functions.
@@ -208,6 +263,16 @@ pub struct Story {
 }
 
 impl Story {
+    /// Returns the line of [`Story::broken`] that only a full report shows, if there is one.
+    pub fn aside(&self) -> Option<&str> {
+        self.trace.as_ref()?.failure.aside.as_deref()
+    }
+
+    /// Returns the faults in as few lines as it takes to name every kind.
+    pub fn brief_faults(&self) -> &[String] {
+        self.folded_faults.as_ref().unwrap_or(&self.faults)
+    }
+
     /// Returns the chart that tells it, if there is one. Such a run is not the smallest, and its operations are not listed.
     pub fn chart(&self) -> Option<&Chart> {
         self.trace.as_ref()?.chart.as_ref()
@@ -230,6 +295,11 @@ pub enum Run {
         /// The number of the run, counted from one.
         schedule: u64,
     },
+    /// A run after the seeds or in the extended search, which only its plan repeats.
+    Trial {
+        /// The number of the run, counted from one together with the schedules.
+        trial: u64,
+    },
     /// A run found by exploring everything that can happen.
     Explored {
         /// The number of states visited by then.
@@ -250,6 +320,27 @@ pub enum Run {
     Answer,
     /// A short run that only illustrates a failure of many runs together, such as a state that grows.
     Example,
+}
+
+/// Names the run in a sentence: `seed 17 of 500`.
+impl fmt::Display for Run {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Run::Seed { seed, of } => write!(f, "seed {seed} of {of}"),
+            // Readers need no second word for a run that only its plan repeats.
+            Run::Schedule { schedule: number } | Run::Trial { trial: number } => {
+                write!(f, "schedule {number}")
+            }
+            Run::Explored { state: 0 } => f.write_str("the exploration"),
+            Run::Explored { state } => write!(f, "explored state {state}"),
+            Run::Detour { detour } => write!(f, "detour {detour}"),
+            Run::Plan => f.write_str("the saved plan"),
+            Run::Script => f.write_str("the script"),
+            Run::Written => f.write_str("the plan"),
+            Run::Answer => f.write_str("the answer"),
+            Run::Example => f.write_str("an example"),
+        }
+    }
 }
 
 /// The effort that a verdict took.

@@ -7,7 +7,7 @@
 //! # use formats as simulator;
 //! use simulator::trace::{Fate, Trace};
 //!
-//! # let json = r#"{"format":1,"nodes":["n0","n1"],"calls":[],"spans":[],"violation":null,"end":2000,"events":[],
+//! # let json = r#"{"format":3,"nodes":["n0","n1"],"calls":[],"spans":[],"violation":null,"end":2000,"events":[],
 //! #     "messages":[{"from":0,"to":1,"sent":0,"fate":{"kind":"lost"},"label":"Ping","contents":"Ping","copy-of":null,
 //! #     "delayed":null}]}"#;
 //! let trace: Trace = serde_json::from_str(json)?;
@@ -18,32 +18,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::event::ClientKind;
+pub use crate::client::{Client, DETOUR, SCRIPT};
+pub use crate::event::{EventKind, ListPart, Note, Write};
+pub use crate::failure::{Failure, PanicSite};
 pub use crate::span::TraceSpanKind;
 use crate::{Chart, Time};
 
-/// The [`Trace`] format that this version reads and writes.
-pub const TRACE_FORMAT: u32 = 2;
-
-/// Clients with this number and above belong to scripts. Clients of planned operations have lower numbers.
-pub const SCRIPT: usize = 1_000;
-
-/// Clients with this number and above each make one call of a detour.
-pub const DETOUR: usize = 1_000_000_000;
-
-/// Returns whether this client is the scenario's check. Stories show fewer of its calls than of the others.
-pub fn is_check(client: usize) -> bool {
-    ClientKind::of(client) == ClientKind::Check
-}
-
-/// Names a client in a sentence.
-pub fn caller(client: usize) -> String {
-    match ClientKind::of(client) {
-        ClientKind::Planned => format!("client {client}"),
-        ClientKind::Check => "the check".to_owned(),
-        ClientKind::Detour => "a client".to_owned(),
-    }
-}
+/// The [`Trace`] format that this version writes.
+pub const TRACE_FORMAT: u32 = 3;
 
 /// One run: its nodes, and the events and messages in time order.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -63,11 +45,46 @@ pub struct Trace {
     pub spans: Vec<TraceSpan>,
     /// When the promise was found to be broken.
     pub violation: Option<Time>,
+    /// What else is known about the failure.
+    #[serde(default, skip_serializing_if = "Failure::is_empty")]
+    pub failure: Failure,
     /// The end of the run.
     pub end: Time,
     /// The chart that tells the run, if its check made one. Then there are no events, messages or calls.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chart: Option<Chart>,
+}
+
+impl Trace {
+    /// Returns how this fault breaks an assumption or tears writes. Its first event says that.
+    pub fn note_on(&self, span: &TraceSpan) -> Option<&Note> {
+        let event = self.events.get(span.events_before)?;
+        let EventKind::Note(note) = &event.what else {
+            return None;
+        };
+        (event.node == span.what.node() && note.on_fault().is_some()).then_some(note)
+    }
+
+    /// Returns whether the event at this index is the first start of a replacement.
+    pub fn starts_replacement(&self, index: usize) -> bool {
+        let event = &self.events[index];
+        let is_going_down = |it: &&TraceEvent| it.node == event.node && it.what.takes_down();
+        event.what == EventKind::Restart
+            && (self.events[..index].iter().rfind(is_going_down))
+                .is_some_and(|down| down.what == EventKind::MachineLoss)
+    }
+
+    /// Removes the events, messages and calls, and the facts of the failure that refer to them.
+    pub fn clear_events(&mut self) {
+        self.events = Vec::new();
+        self.messages = Vec::new();
+        self.calls = Vec::new();
+        self.failure = Failure {
+            aside: self.failure.aside.take(),
+            breaks_safety: self.failure.breaks_safety,
+            ..Failure::default()
+        };
+    }
 }
 
 /// An event at one point in time.
@@ -79,9 +96,8 @@ pub struct TraceEvent {
     /// The index of the node, or `None` for events that concern the whole network.
     pub node: Option<usize>,
     /// The kind of event.
-    pub what: TraceEventKind,
-    /// The `Debug` text of the node's state after the event, or `None` if it did not change. A violation at no node may
-    /// have its [`Evidence`](crate::evidence::Evidence) here.
+    pub what: EventKind,
+    /// The `Debug` text of the node's state after the event, or `None` if it did not change.
     pub state: Option<String>,
     /// The timers that the callback set or canceled, in order. Only the event that begins a callback has any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -89,6 +105,20 @@ pub struct TraceEvent {
     /// What the trace of a long run leaves out here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gap: Option<Gap>,
+}
+
+impl TraceEvent {
+    /// Returns an event without a state or timers.
+    pub fn new(at: Time, node: Option<usize>, what: EventKind) -> TraceEvent {
+        TraceEvent {
+            at,
+            node,
+            what,
+            state: None,
+            timers: Vec::new(),
+            gap: None,
+        }
+    }
 }
 
 /// A timer that a callback set or canceled.
@@ -112,62 +142,6 @@ pub enum Gap {
     },
     /// So are the changes that this callback made.
     Around,
-}
-
-/// The kinds of [`TraceEvent`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields, tag = "kind", rename_all = "kebab-case")]
-pub enum TraceEventKind {
-    /// The node started for the first time.
-    Start,
-    /// A call reached the node.
-    Request {
-        /// Index into [`Trace::calls`].
-        call: usize,
-    },
-    /// The node answered a call.
-    Reply {
-        /// Index into [`Trace::calls`].
-        call: usize,
-    },
-    /// The node received a message.
-    Deliver {
-        /// Index into [`Trace::messages`].
-        message: usize,
-    },
-    /// A timer of the node fired.
-    Timer {
-        /// The `Debug` text of the timer.
-        timer: String,
-    },
-    /// The node wrote to its disk. A crash can lose the write until the next [`TraceEventKind::Sync`].
-    Write {
-        /// The key that was written.
-        key: String,
-        /// The value as JSON, or `None` if the key was removed.
-        value: Option<String>,
-    },
-    /// The node synced its disk.
-    Sync,
-    /// The node added a note with `Context::note`.
-    Note {
-        /// The text of the note.
-        text: String,
-    },
-    /// The node crashed and lost its memory.
-    Crash {
-        /// The keys whose unsynced writes were lost.
-        lost: Vec<String>,
-    },
-    /// The node restarted from its disk.
-    Restart,
-    /// All partitions healed, crashed nodes restarted, paused nodes resumed, and no message is lost from here on.
-    Heal,
-    /// The promise was found to be broken.
-    Violation {
-        /// What the check found.
-        text: String,
-    },
 }
 
 /// One message, or one duplicate of it.
@@ -221,8 +195,8 @@ pub enum Fate {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct TraceCall {
-    /// The number of the client.
-    pub client: usize,
+    /// Who made it.
+    pub client: Client,
     /// The index of the node that received the request.
     pub node: usize,
     /// When the call was made.

@@ -3,8 +3,8 @@
 use formats::Time;
 use formats::diagram::{WIDTH, draw, draw_within};
 use formats::trace::{
-    Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind as What, TraceMessage,
-    TraceSpan, TraceSpanKind,
+    Client, EventKind as What, Fate, Note, TRACE_FORMAT, Trace, TraceCall, TraceEvent,
+    TraceMessage, TraceSpan, TraceSpanKind, Write,
 };
 
 fn at(milliseconds: u64) -> Time {
@@ -56,10 +56,7 @@ fn everything() -> Trace {
             event(
                 11,
                 Some(1),
-                What::Write {
-                    key: "x".to_owned(),
-                    value: Some("1".to_owned()),
-                },
+                What::Write(Write::whole("x", Some("1".to_owned()))),
             ),
             event(11, Some(1), What::Sync),
             event(12, Some(1), What::Deliver { message: 1 }),
@@ -70,13 +67,7 @@ fn everything() -> Trace {
                     timer: "Retry".to_owned(),
                 },
             ),
-            event(
-                14,
-                Some(0),
-                What::Note {
-                    text: "waits".to_owned(),
-                },
-            ),
+            event(14, Some(0), What::Note(Note::Noted("waits".to_owned()))),
             event(
                 15,
                 Some(2),
@@ -106,7 +97,7 @@ fn everything() -> Trace {
             message(0, 1, 23, Fate::InFlight, "Never seen"),
         ],
         calls: vec![TraceCall {
-            client: 0,
+            client: Client::Planned(0),
             node: 0,
             called: at(0),
             answered: Some(at(23)),
@@ -141,6 +132,7 @@ fn everything() -> Trace {
             },
         ],
         violation: Some(at(24)),
+        failure: Default::default(),
         chart: None,
         end: at(24),
     }
@@ -196,9 +188,10 @@ fn only(events: impl Iterator<Item = What>) -> Trace {
 
 #[test]
 fn of_many_remarks_the_last_are_shown_and_the_rest_is_counted() {
-    let lines = draw(&only((0..200).map(|number| What::Note {
-        text: format!("note {number}"),
-    })));
+    let lines =
+        draw(&only((0..200).map(|number| {
+            What::Note(Note::Noted(format!("note {number}")))
+        })));
     assert!(lines[1].contains("note 170") && lines[1].starts_with('⋮'));
     assert!(lines[30].contains("note 199"), "{lines:#?}");
     assert!(lines[31].contains("(170 rows not shown)"));
@@ -288,7 +281,7 @@ fn names_stand_apart_however_long_they_are() {
 fn a_partition_has_its_row_between_the_events_of_the_same_moment() {
     let note = |text: &str| {
         let text = text.to_owned();
-        event(5, Some(0), What::Note { text })
+        event(5, Some(0), What::Note(Note::Noted(text)))
     };
     let cut = TraceSpan {
         from: at(5),

@@ -1,86 +1,58 @@
-//! The faults of a plan survive the conversion to the simulator's type and back.
+//! A plan of format 1 is read as the faults and calls that it stood for.
 
-use std::fs;
-use std::path::{Path, PathBuf};
+use formats::json::read_plan;
+use formats::plan::{Fault, PLAN_FORMAT, Plan};
+use formats::{NodeId, Time};
+use serde_json::json;
 
-use formats::fault::Fault;
-use formats::released::faults::{decode, encode};
-use formats::{NodeId, Time, plan};
-use serde_json::{Deserializer, Value, json};
-
-/// Returns the files of JSON at or below `path`, except those that tools have generated.
-fn json_files(path: &Path) -> Vec<PathBuf> {
-    let name = path.file_name().unwrap().to_string_lossy();
-    if name.starts_with('.') || name == "target" || name == "node_modules" {
-        Vec::new()
-    } else if path.is_dir() {
-        let entries = fs::read_dir(path).unwrap();
-        entries
-            .flat_map(|entry| json_files(&entry.unwrap().path()))
-            .collect()
-    } else {
-        let is_json = [".json", ".jsonl", ".plan"]
-            .iter()
-            .any(|ending| name.ends_with(ending));
-        Vec::from_iter(is_json.then(|| path.to_owned()))
-    }
-}
-
-/// Returns the plans anywhere in a value, such as a report or a hunt.
-fn plans_in(value: &Value) -> Vec<&Value> {
-    match value {
-        Value::Object(_) if value["random"].is_number() && value["faults"].is_array() => {
-            vec![value]
-        }
-        Value::Object(fields) => fields.values().flat_map(plans_in).collect(),
-        Value::Array(items) => items.iter().flat_map(plans_in).collect(),
-        _ => Vec::new(),
-    }
-}
-
-#[test]
-fn every_committed_plan_survives_a_round_trip() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let mut faults = 0;
-    for file in ["book", "checker", "exercises"]
-        .iter()
-        .flat_map(|folder| json_files(&root.join(folder)))
-    {
-        let text = fs::read_to_string(&file).unwrap();
-        for value in Deserializer::from_str(&text)
-            .into_iter()
-            .map_while(Result::ok)
-        {
-            for plan in plans_in(&value) {
-                let entries: Vec<plan::Fault> =
-                    serde_json::from_value(plan["faults"].clone()).unwrap();
-                assert_eq!(encode(&decode(&entries)), entries, "{}", file.display());
-                faults += entries.len();
-            }
-        }
-    }
-    assert!(faults > 50, "found only {faults} faults");
-}
-
-#[test]
-fn newer_faults_keep_their_released_entries() {
-    let [from, to, last] = [0, 1, 4].map(NodeId::new);
-    let faults = [
-        Fault::SlowLink { from, to, extra: 9 },
-        Fault::ClusterSize { last },
-        Fault::LoseMachine {
-            node: to,
-            at: Time::from_micros(7),
-            down: Some(5),
-        },
-    ];
+fn with_markers(format: u32) -> Plan {
     let message = json!({"from": 0, "to": 1, "contents": 0, "copy": u32::MAX});
-    let stored = json!([
-        {"fault": "delay", "message": message, "extra": 9},
-        {"fault": "skew", "node": 4, "offset": 0, "drift": 0},
-        {"fault": "crash", "node": 1, "at": 7, "down": 5, "sync": u32::MAX},
-    ]);
+    let plan = json!({
+        "format": format, "scenario": "any", "random": 1,
+        "detour": {"at": 1, "mended": 2, "until": 3, "random": 4},
+        "operations": [
+            {"client": 999, "node": 0, "at": 0, "request": "Read"},
+            {"client": 1000, "node": 0, "at": 2, "request": "Read"},
+        ],
+        "faults": [
+            {"fault": "delay", "message": message, "extra": 9},
+            {"fault": "skew", "node": 4, "offset": 0, "drift": 0},
+            {"fault": "crash", "node": 1, "at": 7, "down": 5, "sync": u32::MAX},
+        ],
+    });
+    read_plan(&plan.to_string()).unwrap()
+}
 
-    assert_eq!(json!(encode(&faults)), stored);
-    assert_eq!(decode(&encode(&faults)), faults);
+#[test]
+fn the_markers_of_format_1_become_faults_and_fields() {
+    let [from, to, last] = [0, 1, 4].map(NodeId::new);
+
+    let plan = with_markers(1);
+
+    assert_eq!(plan.format, PLAN_FORMAT);
+    assert_eq!(
+        plan.faults,
+        [
+            Fault::SlowLink { from, to, extra: 9 },
+            Fault::ClusterSize { last },
+            Fault::LoseMachine {
+                node: to,
+                at: Time::from_micros(7),
+                down: Some(5),
+            },
+        ]
+    );
+    let clients = Vec::from_iter(plan.operations.iter().map(|call| call.client));
+    assert_eq!(clients, [Some(999), None]);
+}
+
+#[test]
+fn in_the_current_format_the_same_numbers_mean_only_themselves() {
+    let plan = with_markers(PLAN_FORMAT);
+
+    assert!(matches!(
+        plan.faults[..],
+        [Fault::Delay { .. }, Fault::Skew { .. }, Fault::Crash { .. }]
+    ));
+    assert_eq!(plan.operations[1].client, Some(1000));
 }

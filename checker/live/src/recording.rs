@@ -130,7 +130,7 @@ fn replacement(node: NodeId, last: Time, replaced: Time) -> [Fault; 2] {
 /// The loss of a machine, as a plan spells it.
 pub fn machine_loss(node: NodeId, at: Time, replaced: Time) -> Fault {
     let down = Some(micros(replaced - at));
-    Fault::from(&formats::fault::Fault::LoseMachine { node, at, down })
+    Fault::LoseMachine { node, at, down }
 }
 
 /// The crash after these callbacks, from which the node came back with its disk at `found`. If the last callback made a later

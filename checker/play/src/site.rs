@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
 use course::model::Exercise;
-use formats::plan::Plan;
+use formats::json::read_plan;
 use formats::record::PLAN_VARIABLE;
 use runner::grading::{self, Build, OwnTest};
 use serde_json::{Value, json};
@@ -84,7 +84,7 @@ impl Site<'_> {
 
     /// The plan of the last failure, under the scenario's current name.
     fn read_failure(&self, test: &str) -> io::Result<String> {
-        let mut plan: Plan = serde_json::from_slice(&fs::read(self.failure(test))?)?;
+        let mut plan = read_plan(&fs::read_to_string(self.failure(test))?)?;
         plan.scenario = self.exercise.current_name(&plan.scenario);
         Ok(serde_json::to_string(&plan)?)
     }
@@ -114,7 +114,7 @@ impl Site<'_> {
 
     /// Saves a plan, and says how to run it.
     fn keep(&self, test: &str, plan: &str) -> io::Result<String> {
-        let plan: Plan = serde_json::from_str(plan)?;
+        let plan = read_plan(plan)?;
         let id = &self.exercise.id;
         let package = self.own_test.as_ref().map_or(id.as_str(), OwnTest::package);
         let folder = &if package == id {

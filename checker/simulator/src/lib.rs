@@ -110,8 +110,6 @@ mod story;
 mod suite;
 mod world;
 
-use formats::fault;
-
 pub use basics::blame::Blame;
 pub use basics::panics::suite_is_at_fault;
 #[doc(hidden)]
@@ -135,11 +133,7 @@ pub use suite::cases::{Cases, cases};
 pub use suite::clients::deadline::Deadline;
 pub use suite::clients::generator::Generator;
 pub use suite::costs::Cost;
-#[doc(hidden)]
 pub use suite::detours::Detours;
-#[doc(hidden)]
-#[allow(deprecated)]
-pub use suite::example;
 pub use suite::referee::{Design, Referee, Runs, referee};
 pub use suite::scenario::{Scenario, scenario};
 pub use suite::simulation::{Pending, Simulation, TimedOut};

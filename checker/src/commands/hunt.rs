@@ -81,9 +81,7 @@ fn ask_about(course: &Course, exercise: &Exercise, cases: &[Case], desk: &mut De
             .iter()
             .zip(cases)
             .find(|(question, _)| question.id == asked.id);
-        case.map_or_else(Vec::new, |(_, case)| {
-            report::hunted(exercise.kind, case, width, height)
-        })
+        case.map_or_else(Vec::new, |(_, case)| report::hunted(case, width, height))
     };
     ask(
         &questions,

@@ -282,7 +282,7 @@ fn with_what_if(exercise: &Exercise, args: &ReplayArgs) -> Option<Exercise> {
 /// The problem of the plan in `file`, if it is the reason for this outcome.
 fn blame(file: &Path, outcome: &Outcome) -> Option<Problem> {
     match outcome {
-        Outcome::CourseFault { reason } => plan::unfit(reason, file),
+        Outcome::UnfitPlan { reason } => Some(plan::unfit(reason, file)),
         Outcome::NoVerdict { .. } => plan::too_large(file),
         _ => None,
     }

@@ -8,7 +8,6 @@ use course::error::{Error, Result};
 use course::paths::forward_slashes;
 use course::rust_source::functions::functions;
 use formats::breakpoint::callback_key;
-use formats::evidence::Evidence;
 use formats::order::OrderBy;
 use formats::trace::Trace;
 use runner::grading;
@@ -141,8 +140,9 @@ pub fn choose(
 
 /// The end of a breakpoint: the peeks that have rows. The debugger's run is made only once, so it cannot find them itself.
 fn peeks(replay: &Replay<'_>) -> String {
-    let evidence = trace(replay).as_ref().and_then(Evidence::of);
-    let peeks = evidence.into_iter().flat_map(|it| it.peeks);
+    let trace = trace(replay);
+    let evidence = trace.as_ref().and_then(Trace::evidence);
+    let peeks = evidence.into_iter().flat_map(|it| &it.peeks);
     peeks.map(|peek| format!(":{peek}")).collect()
 }
 

@@ -78,6 +78,8 @@ mod tests {
             explanation: String::new(),
             hint: None,
             tags: Vec::new(),
+            lesson: None,
+            is_hunt: false,
         }
     }
 

@@ -1,11 +1,11 @@
 //! A failure in as many lines as a screen has.
 
 use colored::Colorize;
-use formats::released::{is_listed_call, is_marked_call, other_calls};
+use formats::check_message::{is_listed_call, is_marked_call};
 use formats::trace::Trace;
 
 use super::layout::{LABELED, labeled};
-use super::story_parts::{chart_lines, fold_similar_faults, paint};
+use super::story_parts::{chart_lines, paint};
 use story::observation::readable;
 use story::text::wrap;
 use story::timeline::Timeline;
@@ -23,9 +23,11 @@ pub struct Brief<'a> {
     pub promise: (&'a str, &'a str),
     /// What went wrong, with its label.
     pub broken: (&'a str, &'a str),
+    /// The line of that text which only a full report shows.
+    pub aside: Option<&'a str>,
     /// Where the reader's code panicked.
     pub place: String,
-    /// The faults that it takes.
+    /// The faults that it takes, with similar ones folded.
     pub faults: &'a [String],
     /// The inputs of a function.
     pub inputs: &'a [String],
@@ -136,7 +138,12 @@ impl Brief<'_> {
             Part::Promise => text(self.promise.0, self.promise.1),
             Part::Broken => text(
                 self.broken.0,
-                &abridged(self.broken.1, width.saturating_sub(LABELED), room),
+                &abridged(
+                    self.broken.1,
+                    self.aside,
+                    width.saturating_sub(LABELED),
+                    room,
+                ),
             ),
             Part::Place => text("Where", &self.place),
             Part::Faults => {
@@ -145,7 +152,7 @@ impl Brief<'_> {
                 } else {
                     "Faults"
                 };
-                list(label, &fold_similar_faults(self.faults), width, room)
+                list(label, self.faults, width, room)
             }
             Part::Inputs => text("Input", &self.inputs.join("; ")),
             Part::AboveRows | Part::BelowRows => Vec::from_iter(
@@ -218,11 +225,11 @@ fn list(label: &str, items: &[String], width: usize, room: usize) -> Vec<String>
     items.iter().take(room).enumerate().map(line).collect()
 }
 
-/// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays. The remark on the
-/// calls that are not listed is only for a full report.
-pub fn abridged(text: &str, width: usize, room: usize) -> String {
+/// A text without as many calls of its history as it takes to fit. The call that is marked as wrong stays. The `aside`
+/// is only for a full report.
+pub fn abridged(text: &str, aside: Option<&str>, width: usize, room: usize) -> String {
     let text = readable(text);
-    let mut lines = Vec::from_iter(text.lines().filter(|line| !other_calls::is_remark(line)));
+    let mut lines = Vec::from_iter(text.lines().filter(|line| Some(*line) != aside));
     let is_other_call = |line: &&str| is_listed_call(line) && !is_marked_call(line);
     while lines.len() > room || wrap(&lines.join("\n"), width).len() > room {
         let Some(call) = lines.iter().position(is_other_call) else {
@@ -240,8 +247,9 @@ mod tests {
     #[test]
     fn a_call_of_the_proof_outlasts_the_remark_on_other_calls() {
         let proof = "No order fits:\n    Add\n  ✗ Get";
-        let text = format!("{proof}\n{}", other_calls::remark(4));
-        assert_eq!(abridged(&text, 80, 3), proof);
+        let aside = "The other calls do not explain it.";
+        let text = format!("{proof}\n{aside}");
+        assert_eq!(abridged(&text, Some(aside), 80, 3), proof);
     }
 
     #[test]

@@ -145,7 +145,8 @@ fn in_brief(failure: &ScenarioResult) -> Vec<String> {
     let brief = Brief {
         title,
         broken: (told.labels(story.run).1, &story.broken),
-        faults: &story.faults,
+        aside: story.aside(),
+        faults: story.brief_faults(),
         ..Brief::default()
     };
     // Colors are chosen for standard output.

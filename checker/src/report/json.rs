@@ -3,7 +3,7 @@
 use formats::assertion::BrokenAssertion;
 use formats::cost_note::CostNote;
 use formats::evidence::Evidence;
-use formats::record::{Difference, Effort, Place, Story};
+use formats::record::{Difference, Effort, Invocation, Place, Story};
 use serde::Serialize;
 
 use super::Report;
@@ -12,14 +12,14 @@ use super::story::pointing;
 use crate::origin::Origin;
 use course::exit::Exit;
 use runner::grading::Graded;
-use runner::grading::outcome::{Crash, Outcome, ScenarioResult, Stuck};
+use runner::grading::outcome::{Crash, Outcome, ScenarioResult};
 use runner::grading::{Scan, assertions, earned, exit, points, primary_failure, story};
 use story::timeline::{ROWS, Row, Timeline};
 use story::words::uncolored;
 
 /// The format of JSON reports. It increases when a field is renamed, removed or given another meaning, but not when one is
 /// added.
-pub const FORMAT: u32 = 1;
+pub const FORMAT: u32 = 2;
 
 /// The whole result of an exercise as one JSON value.
 pub(crate) fn as_json(report: &Report<'_>) -> String {
@@ -250,37 +250,9 @@ struct Detail<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     by: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    at: Option<Callback<'a>>,
+    at: Option<&'a Invocation>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'a str>,
-}
-
-#[derive(Serialize)]
-struct Callback<'a> {
-    node: &'a str,
-    callback: &'a str,
-    with: &'a str,
-    at: &'a str,
-    run: &'a str,
-}
-
-impl<'a> From<&'a Stuck> for Callback<'a> {
-    fn from(stuck: &'a Stuck) -> Callback<'a> {
-        let Stuck {
-            node,
-            callback,
-            with,
-            at,
-            run,
-        } = stuck;
-        Callback {
-            node,
-            callback,
-            with,
-            at,
-            run,
-        }
-    }
 }
 
 impl<'a> Scenario<'a> {
@@ -310,7 +282,7 @@ impl<'a> Scenario<'a> {
                     cause: timeline.observation().map(str::to_owned),
                 }),
             evidence: trace.and_then(|trace| {
-                let evidence = Evidence::of(trace)?;
+                let evidence = trace.evidence()?.clone();
                 Some(EvidenceWithEvent {
                     event: evidence.event(trace),
                     evidence,
@@ -324,7 +296,6 @@ impl<'a> Scenario<'a> {
 impl<'a> From<&'a Outcome> for Detail<'a> {
     fn from(outcome: &'a Outcome) -> Detail<'a> {
         let none = Detail::default();
-        let at = |at: &'a Option<Stuck>| at.as_ref().map(Callback::from);
         match outcome {
             Outcome::Passed => none,
             Outcome::Broken(story) | Outcome::Storm(story) => Detail {
@@ -341,7 +312,7 @@ impl<'a> From<&'a Outcome> for Detail<'a> {
                 ..none
             },
             Outcome::NeverReturns(stuck) => Detail {
-                at: Some(stuck.into()),
+                at: Some(stuck),
                 ..none
             },
             Outcome::Crashed(crash) => match crash {
@@ -352,29 +323,31 @@ impl<'a> From<&'a Outcome> for Detail<'a> {
                 },
                 Crash::StackOverflow(stuck) => Detail {
                     cause: Some("stack-overflow"),
-                    at: at(stuck),
+                    at: stuck.as_ref(),
                     ..none
                 },
                 Crash::OutOfMemory { limit, at: stuck } => Detail {
                     cause: Some("out-of-memory"),
                     limit: Some(*limit),
-                    at: at(stuck),
+                    at: stuck.as_ref(),
                     ..none
                 },
                 Crash::Exited { code, at: stuck } => Detail {
                     cause: Some("exit"),
                     code: Some(*code),
-                    at: at(stuck),
+                    at: stuck.as_ref(),
                     ..none
                 },
                 Crash::Killed { by, at: stuck } => Detail {
                     cause: Some("killed"),
                     by: Some(by),
-                    at: at(stuck),
+                    at: stuck.as_ref(),
                     ..none
                 },
             },
-            Outcome::NoVerdict { reason } | Outcome::CourseFault { reason } => Detail {
+            Outcome::NoVerdict { reason }
+            | Outcome::CourseFault { reason }
+            | Outcome::UnfitPlan { reason } => Detail {
                 reason: Some(reason),
                 ..none
             },

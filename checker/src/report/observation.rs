@@ -1,7 +1,6 @@
 //! What the check saw, as the headline of a failure. The title of a scenario or of its promise often names a fault that the
 //! smallest run no longer has.
 
-use formats::assertion::BrokenAssertion;
 use formats::record::{Run, Story};
 use story::observation::Observed;
 
@@ -32,7 +31,7 @@ impl Observation {
     /// The assertion that the run broke on its way to the failure.
     pub fn of_earlier_assertion(story: &Story) -> Option<Observation> {
         let trace = story.trace.as_ref()?;
-        BrokenAssertion::of(trace).filter(|broken| !broken.ends_run)?;
+        trace.broken_assertion().filter(|broken| !broken.ends_run)?;
         let Observed { headline, rest, .. } = Observed::of_assertion(trace)?;
         Some(Observation { headline, rest })
     }

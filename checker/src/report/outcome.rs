@@ -1,8 +1,7 @@
 //! Every outcome in words: its headline and its details.
 
 use formats::analysis::Analysis;
-use formats::record::Difference;
-use formats::released::Side;
+use formats::record::{Cause, Difference, Invocation, Run};
 
 use super::handlers::Handlers;
 use super::layout::{WIDTH, field, hanging, paragraph, verbatim};
@@ -10,7 +9,7 @@ use super::story::{Detail, Form, Told, analyzed, opening};
 use super::{Next, Report, rule};
 use course::manifest::read_patience;
 use course::model::{Edition, Exercise, Scenario};
-use runner::grading::outcome::{Crash, Kind, Outcome, Stuck};
+use runner::grading::outcome::{Crash, Kind, Outcome};
 use runner::grading::{ScenarioResult, assertions, plan_of};
 use runner::stub::stubs_of;
 
@@ -124,6 +123,9 @@ pub(super) fn details(
             lines.extend(paragraph(NO_VERDICT_ADVICE));
             lines
         }
+        Outcome::UnfitPlan { reason } => {
+            paragraph(&format!("The saved plan cannot be replayed: {reason}."))
+        }
         Outcome::CourseFault { reason } => {
             let mut lines = field("Reason", reason);
             lines.push(String::new());
@@ -220,18 +222,17 @@ pub fn has_plan(outcome: &Outcome) -> bool {
 }
 
 fn not_deterministic(report: &Report<'_>, difference: &Difference) -> Vec<String> {
-    let [first, second] = [&difference.first, &difference.second].map(|it| Side::decode(it));
     let mut lines =
         paragraph("Repeating the same run gave a different result. The two runs differ here:");
-    lines.extend(field("First", first.event));
-    lines.extend(field("Second", second.event));
+    lines.extend(field("First", &difference.first));
+    lines.extend(field("Second", &difference.second));
 
-    if let Some((method, input)) = first.callback.or(second.callback) {
-        lines.extend(field("In", &format!("{method}({input})")));
-        lines.extend(handler(report, method, input));
+    if let Some(Cause { callback, with }) = &difference.cause {
+        lines.extend(field("In", &format!("{callback}({with})")));
+        lines.extend(handler(report, callback, with));
     }
 
-    let run = explained(&difference.run);
+    let run = explained(difference.run);
     if !run.is_empty() {
         lines.extend(field("Found by", &run));
     }
@@ -240,7 +241,7 @@ fn not_deterministic(report: &Report<'_>, difference: &Difference) -> Vec<String
     lines
 }
 
-fn down(report: &Report<'_>, what: &str, at: &Option<Stuck>, advice: &str) -> Vec<String> {
+fn down(report: &Report<'_>, what: &str, at: &Option<Invocation>, advice: &str) -> Vec<String> {
     let mut lines = match at {
         None => paragraph(&format!("{what}.")),
         Some(stuck) => {
@@ -254,11 +255,10 @@ fn down(report: &Report<'_>, what: &str, at: &Option<Stuck>, advice: &str) -> Ve
     lines
 }
 
-pub(super) fn subject(stuck: &Stuck) -> String {
-    if stuck.node.is_empty() {
-        format!("`{}`", stuck.callback)
-    } else {
-        format!("`{}` on {}", stuck.callback, stuck.node)
+pub(super) fn subject(stuck: &Invocation) -> String {
+    match &stuck.node {
+        Some(node) => format!("`{}` on {node}", stuck.callback),
+        None => format!("`{}`", stuck.callback),
     }
 }
 
@@ -284,29 +284,29 @@ fn handler(report: &Report<'_>, method: &str, input: &str) -> Vec<String> {
     lines
 }
 
-fn circumstances(report: &Report<'_>, stuck: &Stuck) -> Vec<String> {
+fn circumstances(report: &Report<'_>, stuck: &Invocation) -> Vec<String> {
     let fields = [
-        ("Given", &stuck.with),
-        ("At", &stuck.at),
-        ("Found by", &explained(&stuck.run)),
+        ("Given", stuck.with.clone()),
+        ("At", stuck.at.clone().unwrap_or_default()),
+        ("Found by", stuck.run.map(explained).unwrap_or_default()),
     ];
     fields
         .into_iter()
         .filter(|(_, text)| !text.is_empty())
-        .flat_map(|(label, text)| field(label, text))
+        .flat_map(|(label, text)| field(label, &text))
         .chain(handler(report, &stuck.callback, &stuck.with))
         .collect()
 }
 
 /// The name of a run; empty if the scenario has only the one that it scripts. A reader can meet a
 /// schedule before any page has said what that is.
-fn explained(run: &str) -> String {
-    if run.starts_with("schedule ") {
-        format!("{run}, one of the runs that try a few faults in every place")
-    } else if run == "the script" {
-        String::new()
-    } else {
-        run.to_owned()
+fn explained(run: Run) -> String {
+    match run {
+        Run::Schedule { .. } | Run::Trial { .. } => {
+            format!("{run}, one of the runs that try a few faults in every place")
+        }
+        Run::Script => String::new(),
+        _ => run.to_string(),
     }
 }
 

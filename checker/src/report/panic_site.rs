@@ -18,8 +18,8 @@ pub(super) fn panic_site(timeline: &Timeline<'_>, width: usize) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use formats::panic_site::PanicSite;
-    use formats::trace::TraceEventKind;
+    use formats::trace::EventKind;
+    use formats::trace::PanicSite;
 
     use super::*;
     use crate::report::tests::recorded;
@@ -27,13 +27,17 @@ mod tests {
     #[test]
     fn a_panic_shows_what_is_known_of_its_state_and_its_stack() {
         let mut trace = recorded("duplicate").trace.unwrap();
-        let is_violation = |what: &_| matches!(what, TraceEventKind::Violation { .. });
+        let is_violation = |what: &_| matches!(what, EventKind::Violation { .. });
         let violation = trace.events.iter_mut().rfind(|it| is_violation(&it.what));
         violation.unwrap().node = Some(1);
         let mut lines = |functions: &[&str], state: &str| {
             let functions = functions.iter().map(|name| (*name).to_owned()).collect();
             let state = state.to_owned();
-            PanicSite { functions, state }.store(&mut trace);
+            trace.failure.panic_site = Some(PanicSite {
+                node: 1,
+                functions,
+                state,
+            });
             panic_site(&Timeline::of(&trace).unwrap(), 80)
         };
 

@@ -9,6 +9,7 @@ use course::paths::forward_slashes;
 use formats::analysis::Analysis;
 use formats::assertion::BrokenAssertion;
 use formats::record::{Place, Story};
+use formats::trace::Trace;
 use story::escape::visible;
 use story::text::fit;
 use story::timeline::{Details, Timeline};
@@ -34,8 +35,8 @@ pub struct Sources {
 impl Sources {
     pub fn of_story(exercise: &Exercise, story: &Story, has_panicked: bool) -> Sources {
         let mut sources = Sources::read(exercise, story.place.as_ref().filter(|_| has_panicked));
-        let assertion = story.trace.as_ref().and_then(BrokenAssertion::of);
-        for statement in assertion.iter().flat_map(BrokenAssertion::statements) {
+        let assertion = story.trace.as_ref().and_then(Trace::broken_assertion);
+        for statement in assertion.into_iter().flat_map(BrokenAssertion::statements) {
             sources.read_file(&statement.file);
         }
         sources

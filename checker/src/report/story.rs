@@ -48,12 +48,9 @@ pub enum Told {
 /// The run in a few words; empty if there is only one run.
 pub fn run(run: Run) -> String {
     match run {
-        Run::Seed { seed, of } => format!("seed {seed} of {of}"),
-        Run::Schedule { schedule } => format!("schedule {schedule}"),
-        Run::Explored { state } => format!("explored state {state}"),
-        Run::Detour { detour } => format!("detour {detour}"),
         Run::Plan => "saved plan".to_owned(),
         Run::Script | Run::Written | Run::Answer | Run::Example => String::new(),
+        _ => run.to_string(),
     }
 }
 
@@ -187,6 +184,7 @@ pub(super) fn analyzed(
         if rows.len() > SHORT_TABLE + 1 && next != Next::Elsewhere && form == Form::Full {
             let brief = Brief {
                 broken: (told.labels(story.run).1, &story.broken),
+                aside: story.aside(),
                 ..Brief::default()
             };
             below.extend(brief.lines(WIDTH, RECAP));

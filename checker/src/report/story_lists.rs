@@ -2,17 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use formats::event::ClientKind;
 use formats::plan::Fault;
 use formats::record::Story;
-use formats::released::FaultSummary;
+use formats::trace::Client;
 use story::operations::Operations;
 use story::timeline::Timeline;
 use story::words::uncolored;
 
 use super::Detail;
 use super::layout::{field, item};
-use super::story_parts::fold_similar_faults;
 
 /// The most faults, and the most calls, in a report. A flood can leave thousands, which nobody reads.
 const LISTED: usize = 30;
@@ -20,13 +18,13 @@ const LISTED: usize = 30;
 /// All faults and then all calls, numbered.
 pub(super) fn numbered(story: &Story, detail: Detail) -> Vec<String> {
     let faults = match detail {
-        Detail::All => story.faults.clone(),
-        Detail::Rows | Detail::Diagram => fold_similar_faults(&story.faults),
+        Detail::All => &story.faults[..],
+        Detail::Rows | Detail::Diagram => story.brief_faults(),
     };
     let operations = Operations::of(story).items;
     let count = faults.len() + operations.len();
     [
-        list(&faults, 1, count),
+        list(faults, 1, count),
         list(&operations, faults.len() + 1, count),
     ]
     .concat()
@@ -41,13 +39,13 @@ pub(super) fn beyond_rows(
 ) -> Vec<String> {
     let in_rows = timeline.faults_in_rows(steps, &uncolored(&lines.join("\n")));
     let has_all_faults =
-        in_rows == Some(fault_count(story)) && story.plan.faults.iter().all(fits_into_row);
+        in_rows == Some(story.fault_count) && story.plan.faults.iter().all(fits_into_row);
 
     let mut lists = Vec::new();
     if !has_all_faults {
-        let faults = fold_similar_faults(&story.faults);
+        let faults = story.brief_faults();
         let label = if faults.len() == 1 { "Fault" } else { "Faults" };
-        lists.extend(labeled_list(label, &faults));
+        lists.extend(labeled_list(label, faults));
     }
     lists.extend(calls_beyond(story, &timeline.calls_in_rows(steps)));
     lists
@@ -69,20 +67,14 @@ fn calls_beyond(story: &Story, in_rows: &BTreeSet<usize>) -> Vec<String> {
     labeled_list("Also sent", &others)
 }
 
-fn fault_count(story: &Story) -> usize {
-    let lines = story.faults.iter();
-    lines
-        .map(|line| FaultSummary::count_in(line).unwrap_or(1))
-        .sum()
-}
-
-/// No row says that a timer is late or a link is slow, for example.
+/// No row says that a timer is late or a clock is wrong, for example.
 fn fits_into_row(fault: &Fault) -> bool {
     matches!(
         fault,
         Fault::Lose { .. }
             | Fault::Duplicate { .. }
             | Fault::Delay { .. }
+            | Fault::SlowLink { .. }
             | Fault::Partition { .. }
             | Fault::Crash { sync: None, .. }
             | Fault::LoseUnsynced { .. }
@@ -96,9 +88,9 @@ fn fits_into_row(fault: &Fault) -> bool {
 /// Whether the failure is about a client, and only some of the calls are that client's. Rows do
 /// not say who makes a call.
 fn depends_on_clients(story: &Story) -> bool {
-    let mut calls_by_client = BTreeMap::<usize, usize>::new();
+    let mut calls_by_client = BTreeMap::<Client, usize>::new();
     for call in story.trace.iter().flat_map(|trace| &trace.calls) {
-        if ClientKind::of(call.client) == ClientKind::Planned {
+        if call.client.is_planned() {
             *calls_by_client.entry(call.client).or_default() += 1;
         }
     }

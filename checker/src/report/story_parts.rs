@@ -2,8 +2,6 @@
 
 use colored::Colorize;
 use formats::chart;
-use formats::record::READABLE_FAULTS;
-use formats::released::record_text::kind_of_fault;
 use formats::trace::Trace;
 
 use super::layout::labeled;
@@ -74,27 +72,4 @@ pub fn sentences(row: &Details, width: usize) -> Vec<String> {
         );
     }
     lines
-}
-
-fn with_count<Kind>((_, first, more): (Kind, &String, usize)) -> String {
-    match more {
-        0 => first.clone(),
-        _ => format!("{first} (and {more} more like it)"),
-    }
-}
-
-/// If there are more faults than anybody reads, each stands for the later ones that differ only in their numbers.
-pub fn fold_similar_faults(faults: &[String]) -> Vec<String> {
-    if faults.len() <= READABLE_FAULTS {
-        return faults.to_vec();
-    }
-    let mut groups: Vec<(Vec<&str>, &String, usize)> = Vec::new();
-    for fault in faults {
-        let kind = kind_of_fault(fault);
-        match groups.iter_mut().find(|(other, ..)| *other == kind) {
-            Some((.., more)) => *more += 1,
-            None => groups.push((kind, fault, 0)),
-        }
-    }
-    groups.into_iter().map(with_count).collect()
 }

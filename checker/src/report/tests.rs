@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use formats::analysis::Analysis;
 use formats::plan::Plan;
-use formats::record::{Difference, Effort, Explored, Extent, Place, Run, Story};
+use formats::record::{Difference, Effort, Explored, Extent, Invocation, Place, Run, Story};
 use insta::assert_snapshot;
 use unicode_width::UnicodeWidthStr;
 
 use super::{CompilerWarnings, Detail, Next, Report, as_json, as_junit};
 use course::model::{Edition, Exercise, Kind, Scenario};
 use runner::grading::Graded;
-use runner::grading::outcome::{Crash, Outcome, ScenarioResult, Stuck};
+use runner::grading::outcome::{Crash, Outcome, ScenarioResult};
 use runner::interface::CompileErrors;
 
 const ROOT: &str = "/course";
@@ -118,7 +118,10 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
         }),
         run: Run::Seed { seed: 17, of: 500 },
         faults: owned(faults),
+        fault_count: faults.len(),
+        folded_faults: None,
         operations: owned(operations),
+        rows: 2,
         operation_noun: "write".to_owned(),
         diagram: vec![
             "  time  client       n0           n1           n2".to_owned(),
@@ -126,7 +129,7 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
             "0.0 ms    │           ├─Replicate─▶│            │".to_owned(),
         ],
         plan: Plan {
-            format: 1,
+            format: formats::plan::PLAN_FORMAT,
             scenario: "acknowledged_writes_survive".to_owned(),
             random: 7,
             operations: Vec::new(),
@@ -150,13 +153,13 @@ fn usual_story() -> Box<Story> {
     )
 }
 
-pub(super) fn stuck() -> Stuck {
-    Stuck {
-        node: "n1".to_owned(),
+pub(super) fn stuck() -> Invocation {
+    Invocation {
+        node: Some("n1".to_owned()),
         callback: "on_message".to_owned(),
         with: "Replicate { key: \"x\", value: 1 } from n0".to_owned(),
-        at: "40 ms".to_owned(),
-        run: "seed 17".to_owned(),
+        at: Some("40 ms".to_owned()),
+        run: Some(Run::Seed { seed: 17, of: 500 }),
     }
 }
 
@@ -196,9 +199,10 @@ fn failures() -> Vec<(&'static str, Outcome)> {
         (
             "not-deterministic",
             Outcome::NotDeterministic(Difference {
-                run: "seed 1 of 500".to_owned(),
+                run: Run::Seed { seed: 1, of: 500 },
                 first: "n0 sends Replicate { key: \"x\", value: 1 } to n1 at 3 ms".to_owned(),
                 second: "n0 sends Replicate { key: \"y\", value: 2 } to n1 at 3 ms".to_owned(),
+                cause: None,
             }),
         ),
         ("never-returns", Outcome::NeverReturns(stuck())),
@@ -403,7 +407,8 @@ fn an_overload_is_told_as_its_chart() {
     let brief = super::Brief {
         promise: ("Promise", &story.promise),
         broken: ("Broken", &story.broken),
-        faults: &story.faults,
+        aside: story.aside(),
+        faults: story.brief_faults(),
         charted: story.trace.as_ref(),
         hint: hint(),
         ..Default::default()
@@ -424,37 +429,18 @@ fn a_chart_comes_after_a_story_with_rows() {
 
 #[test]
 fn an_earlier_stage_comes_first() {
-    let mut results = results([
+    let mut exercise = exercise(Kind::Node);
+    for (scenario, stage) in exercise.scenarios.iter_mut().zip([2, 10, 1]) {
+        scenario.stage = Some(stage);
+    }
+    let results = results([
         Outcome::Broken(overload()),
         not_implemented(),
-        Outcome::Passed,
+        not_implemented(),
     ]);
-    results[0].title = "stage 2: large".to_owned();
-    results[1].title = "stage 10: not written".to_owned();
-    assert_eq!(
-        runner::grading::primary_failure(&exercise(Kind::Node), &results)
-            .unwrap()
-            .test,
-        TESTS[0].0
-    );
-}
 
-#[test]
-fn the_stages_in_the_manifest_decide_which_failure_comes_first() {
-    let folder = tempfile::tempdir().unwrap();
-    let exercise = Exercise {
-        folder: folder.path().to_owned(),
-        ..exercise(Kind::Node)
-    };
-    let mut manifest = "title = 't'\nsummary = 's'\nkind = 'node'\nminutes = 1\n".to_owned();
-    for ((test, ..), stage) in TESTS.iter().zip([2, 3, 1]) {
-        manifest += &format!("[[scenario]]\ntest = '{test}'\ntitle = '{test}'\n");
-        manifest += &format!("stage = {stage}\npoints = 1\nhint = 'h'\n");
-    }
-    manifest += &"[[hint]]\ntext = 'h'\n".repeat(3);
-    std::fs::write(folder.path().join("exercise.toml"), manifest).unwrap();
-    let results = results([not_implemented(), not_implemented(), not_implemented()]);
     let failures = runner::grading::failures(&exercise, &results).into_iter();
+
     let order = Vec::from_iter(failures.map(|result| &*result.test));
     assert_eq!(order, [2, 0, 1].map(|index| TESTS[index].0));
 }
@@ -515,6 +501,7 @@ fn a_plan_that_a_learner_wrote_has_a_task_and_is_not_said_to_be_enough() {
         "{text}"
     );
     written.faults.clear();
+    written.fault_count = 0;
     assert!(told(&written).contains("The plan has no faults."));
 }
 
@@ -650,7 +637,8 @@ fn one_symptom_under_several_promises_is_one_entry_headed_by_what_was_seen() {
         let mut story = recorded("duplicate");
         story.promise = format!("promise {line}");
         story.place.as_mut().unwrap().line = line;
-        Evidence::new(kind, vec![1], vec![1]).store(story.trace.as_mut().unwrap());
+        story.trace.as_mut().unwrap().failure.evidence =
+            Some(Evidence::new(kind, vec![1], vec![1]));
         Outcome::Broken(Box::new(story))
     };
     let report = Report {

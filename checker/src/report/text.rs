@@ -2,7 +2,6 @@
 
 use colored::{Color, Colorize};
 use formats::analysis::Analysis;
-use formats::assertion::BrokenAssertion;
 use formats::cost_note::CostNote;
 use formats::record::{Effort, Explored, Extent, Run};
 
@@ -91,7 +90,7 @@ pub(super) fn broken_assertion(
             let headline = hanging("! ", "  ", &headline, WIDTH).into_iter();
             let mut lines = Vec::from_iter(headline.map(|line| line.yellow().to_string()));
             if let Some(trace) = &story.trace
-                && let Some(broken) = BrokenAssertion::of(trace)
+                && let Some(broken) = trace.broken_assertion()
             {
                 lines.extend(broken.account(&trace.nodes).lines().flat_map(paragraph));
             }

@@ -47,10 +47,11 @@ pub fn result(
             let place = story.place.as_ref().filter(|_| told == Told::Panic);
             let brief = Brief {
                 broken: (told.labels(story.run).1, &story.broken),
+                aside: story.aside(),
                 place: place
                     .map(|it| format!("{}:{}", it.file, it.line))
                     .unwrap_or_default(),
-                faults: &story.faults,
+                faults: story.brief_faults(),
                 timeline: timeline.as_ref(),
                 ..Brief::default()
             };

@@ -582,10 +582,11 @@ impl<'c> Verdict<'c> {
                 .map(|label| (label, &*story.promise))
                 .unwrap_or_default(),
             broken: (broken, &story.broken),
+            aside: story.aside(),
             place: place
                 .map(|place| format!("{}:{}", place.file, place.line))
                 .unwrap_or_default(),
-            faults: &story.faults,
+            faults: story.brief_faults(),
             inputs: if story.run != Run::Answer {
                 &story.operations
             } else {

@@ -1,8 +1,8 @@
 //! Splits the message of a failed check into a headline and the rest.
 
-use formats::assertion::{BrokenAssertion, Form};
-use formats::evidence::{Evidence, FailureKind};
-use formats::released::{compared_values, is_listed_call};
+use formats::assertion::Form;
+use formats::check_message::{compared_values, is_listed_call};
+use formats::evidence::FailureKind;
 use formats::trace::Trace;
 
 use crate::timeline::elide;
@@ -25,7 +25,7 @@ pub struct Observed {
 impl Observed {
     /// The assertion that a run broke. Its statements are listed only if they have no rows.
     pub fn of_assertion(trace: &Trace) -> Option<Observed> {
-        let assertion = BrokenAssertion::of(trace)?;
+        let assertion = trace.broken_assertion()?;
         let has_rows = assertion
             .statements()
             .all(|statement| statement.callback.is_some());
@@ -45,7 +45,7 @@ impl Observed {
     /// A check may list calls in indented lines. What precedes them is the headline.
     pub fn of(message: &str, trace: Option<&Trace>) -> Observed {
         if trace
-            .and_then(BrokenAssertion::of)
+            .and_then(Trace::broken_assertion)
             .is_some_and(|broken| broken.ends_run)
             && let Some(observed) = trace.and_then(Observed::of_assertion)
         {
@@ -79,7 +79,8 @@ impl Observed {
 
 /// A sentence on the wrong answer, if no other call is needed to show that it is wrong, and the trace has it whole.
 fn only_wrong_answer(trace: &Trace) -> Option<String> {
-    let evidence = Evidence::of(trace)
+    let evidence = trace
+        .evidence()
         .filter(|it| it.kind == FailureKind::WrongAnswer && it.calls.len() == 1)?;
     let call = &trace.calls[evidence.calls[0]];
     let sentence = format!(

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use formats::event::ClientKind;
-use formats::evidence::Evidence;
 use formats::record::{Run, Story};
-use formats::trace::{Trace, TraceCall, caller};
+use formats::trace::{Client, Trace, TraceCall};
 
 use crate::escape::visible;
 use crate::padding::without_padding;
@@ -60,11 +58,13 @@ impl Operations {
 /// Leaves out the calls that a check makes after the wrong response. A planned call stays even
 /// then, because shrinking has shown that the failure needs it.
 fn calls_until_failure(trace: &Trace) -> &[TraceCall] {
-    let Some(end) = Evidence::of(trace).and_then(|evidence| evidence.complete_at(trace)) else {
+    let Some(end) = trace
+        .evidence()
+        .and_then(|evidence| evidence.complete_at(trace))
+    else {
         return &trace.calls;
     };
-    let is_needed =
-        |call: &TraceCall| call.called <= end || ClientKind::of(call.client) != ClientKind::Check;
+    let is_needed = |call: &TraceCall| call.called <= end || !call.client.is_check();
     let last = trace.calls.iter().rposition(is_needed);
     last.map_or(&trace.calls, |last| &trace.calls[..=last])
 }
@@ -72,19 +72,19 @@ fn calls_until_failure(trace: &Trace) -> &[TraceCall] {
 fn one_by_one(story: &Story, calls: &[TraceCall], nodes: &[String]) -> Vec<String> {
     // The story's own sentences have longer requests than its trace, but only for planned calls.
     let mut planned = Vec::from_iter(story.plan.operations.iter().zip(&story.operations));
-    planned.retain(|(operation, _)| ClientKind::of(operation.client) == ClientKind::Planned);
+    planned.retain(|(operation, _)| operation.client.is_some());
 
     let sentences = calls.iter().map(|call| {
         if let Some(next) = planned
             .iter()
-            .position(|(operation, _)| operation.client == call.client)
+            .position(|(operation, _)| operation.client.map(Client::Planned) == Some(call.client))
         {
             return planned.remove(next).1.clone();
         }
         let client = if story.plan.operations.is_empty() {
             "a client".to_owned()
         } else {
-            caller(call.client)
+            call.client.to_string()
         };
         let node = &nodes[call.node];
         format!(
@@ -170,7 +170,7 @@ mod tests {
         let writes = (0..200).map(|number| format!("Put(k{number}, new)"));
         let requests = writes.chain(["Get(k7)", "Delete(k7)", "Get(k7)"].map(str::to_owned));
         let calls = requests.enumerate().map(|(index, request)| TraceCall {
-            client: ClientKind::Check.number(index),
+            client: Client::Check(index),
             node: index % 2,
             called: Time::ZERO,
             answered: None,

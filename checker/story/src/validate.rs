@@ -1,7 +1,6 @@
 //! Checks whether a trace can be drawn. A suite wrote it, and suites cannot always be trusted.
 
-use formats::event::EventKind;
-use formats::trace::{TRACE_FORMAT, Trace};
+use formats::trace::{EventKind, TRACE_FORMAT, Trace};
 
 /// Why a trace cannot be drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,7 +38,7 @@ pub fn flaw(trace: &Trace) -> Option<Flaw> {
     let node = |node: usize| node < trace.nodes.len();
     let call = |call: usize| call < trace.calls.len();
     let events = trace.events.iter().all(|event| {
-        let what = match event.kind() {
+        let what = match event.what {
             EventKind::Request { call: index } | EventKind::Reply { call: index } => {
                 call(index) && event.node.is_some()
             }

@@ -2,7 +2,6 @@
 
 use formats::plan::Fault;
 use formats::record::{Run, Story};
-use formats::released::FaultSummary;
 
 use crate::operations::Operations;
 
@@ -22,14 +21,9 @@ pub fn counted(number: usize, noun: &str) -> String {
     }
 }
 
-/// How many faults a line of a story stands for. One line sums up the faults of a script that do not fit.
-fn faults_in(line: &str) -> usize {
-    FaultSummary::count_in(line).unwrap_or(1)
-}
-
 /// The sentence before a story's list of faults and operations.
 pub fn lead_in(story: &Story, faults_are_possible: bool) -> String {
-    let faults = story.faults.iter().map(|line| faults_in(line)).sum();
+    let faults = story.fault_count;
     let operations = Operations::of(story).count;
     match story.run {
         Run::Answer => "Your answer:".to_owned(),
@@ -56,7 +50,8 @@ fn has_unlisted_delays(story: &Story) -> bool {
     let messages = story.trace.iter().flat_map(|trace| &trace.messages);
     let late = messages.filter(|message| message.delayed.is_some() && message.copy_of.is_none());
     let faults = story.plan.faults.iter();
-    let planned = faults.filter(|fault| matches!(fault, Fault::Delay { .. }));
+    let planned =
+        faults.filter(|fault| matches!(fault, Fault::Delay { .. } | Fault::SlowLink { .. }));
     late.count() > planned.count()
 }
 
@@ -168,14 +163,6 @@ mod tests {
     }
 
     #[test]
-    fn the_faults_of_a_script_count_even_if_they_are_summed_up() {
-        assert_eq!(faults_in("the scenario adds 3 scripted faults"), 3);
-        assert_eq!(faults_in(&FaultSummary::Earlier(4).to_string()), 4);
-        assert_eq!(faults_in("the scenario is down for 30 ms"), 1);
-        assert_eq!(faults_in("n0 crashes at 30 ms"), 1);
-    }
-
-    #[test]
     fn a_run_with_a_scripted_delay_is_not_said_to_have_no_fault() {
         let file = concat!(
             env!("CARGO_MANIFEST_DIR"),
@@ -186,7 +173,7 @@ mod tests {
         let mut story: Story = serde_json::from_value(stored["story"].clone()).unwrap();
         assert!(!lead_in(&story, true).contains("delays"));
 
-        story.faults.clear();
+        story.fault_count = 0;
         story.plan.faults.clear();
         assert!(lead_in(&story, true).ends_with(" enough, while the scenario delays messages:"));
     }

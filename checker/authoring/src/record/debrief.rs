@@ -156,7 +156,9 @@ impl Recorder<'_> {
 
     fn unfinished(&self, design: &str, result: &ScenarioResult) -> Error {
         let reason = match &result.outcome {
-            Outcome::CourseFault { reason } | Outcome::NoVerdict { reason } => reason.as_str(),
+            Outcome::CourseFault { reason }
+            | Outcome::UnfitPlan { reason }
+            | Outcome::NoVerdict { reason } => reason.as_str(),
             other => grading::story(other).map_or(other.kind().words(), |story| &story.broken),
         };
         let message = format!(

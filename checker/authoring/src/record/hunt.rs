@@ -26,7 +26,7 @@ use runner::grading::{self, Outcome};
 const SURVIVORS: usize = 3;
 
 /// The largest trace that is kept, in bytes. Of a larger one, only the diagram is.
-const LARGEST: usize = 12_000;
+const LARGEST: usize = 12_100;
 
 /// A wrong implementation.
 struct Suspect<'p> {
@@ -80,7 +80,7 @@ pub fn texts(course: &Course, exercises: &[&Exercise], programs: &[&Program]) ->
             cases.push(culprit.case(story, &survivors));
         }
         if !cases.is_empty() {
-            cases.sort_by_key(|case| case.steps.len());
+            cases.sort_by_key(|case| case.faults.len() + case.operations.len());
             let json =
                 serde_json::to_string(&HuntFile::new(cases, reasons)).map_err(io::Error::from)?;
             texts.insert(file(course, exercise), lines(&json));
@@ -177,16 +177,22 @@ impl<'p> Suspect<'p> {
     fn case(&self, story: Story, survivors: &[&Suspect]) -> Case {
         let is_small =
             |trace: &_| serde_json::to_vec(trace).is_ok_and(|json| json.len() <= LARGEST);
-        let trace = story.trace.map(super::traces::lean).filter(is_small);
+        let picture = match story.trace.map(super::traces::lean) {
+            Some(trace) if is_small(&trace) => Picture::Trace(trace),
+            Some(_) => Picture::Text(story.diagram),
+            None => Picture::Table(story.diagram),
+        };
         Case {
             culprit: self.bug(),
             survivors: survivors.iter().map(|other| other.bug()).collect(),
             explanation: self.patch.hunt.clone().unwrap_or_default(),
             promise: story.promise,
             broken: story.broken,
-            steps: [story.faults, story.operations].concat(),
+            faults: story.faults,
+            folded_faults: story.folded_faults,
+            operations: story.operations,
             plan: story.plan,
-            picture: trace.map_or(Picture::Text(story.diagram), Picture::Trace),
+            picture,
         }
     }
 

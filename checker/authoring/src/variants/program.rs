@@ -13,8 +13,7 @@ use super::variant::Variant;
 use course::error::Result;
 use course::model::{Course, Exercise, Scenario};
 use course::paths::forward_slashes;
-use formats::notes::Notes;
-use formats::panic_site::PanicSite;
+use formats::record::Notes;
 use runner::grading::deep::{self, DeepFailure, Depth};
 use runner::grading::outcome::Crash;
 use runner::grading::{Options, Outcome, ScenarioResult, ScenarioRun, grader};
@@ -231,7 +230,7 @@ impl<'c> Program<'c> {
             options.skips_extended_search = true;
             options.seed = Some(1);
         });
-        Ok(run?.notes())
+        Ok(run?.notes)
     }
 
     /// Runs a standard scenario with only one of its kinds of runs.
@@ -318,6 +317,6 @@ fn remove_panic_site(outcome: &mut Outcome) {
     if let Outcome::Crashed(Crash::Panicked(story)) = outcome
         && let Some(trace) = &mut story.trace
     {
-        PanicSite::remove(trace);
+        trace.failure.panic_site = None;
     }
 }

@@ -49,7 +49,7 @@ fn hits(trace: &Trace) -> [usize; 4] {
         messages(|message| message.fate == Fate::Lost),
         messages(|message| message.copy_of.is_some()),
         messages(|message| message.delayed.is_some()),
-        events.filter(|event| event.kind().takes_down()).count(),
+        events.filter(|event| event.what.takes_down()).count(),
     ]
 }
 

@@ -8,7 +8,6 @@ use super::check::{Line, failed, line};
 use super::lint::is_deprecation;
 use super::runs::{Fresh, Observed};
 use super::stories;
-use super::unused::Unused;
 use crate::variants::{Built, Kind, Rejected, Variant, variant_of};
 use runner::grading::outcome::{Crash, Outcome};
 use runner::grading::{ScenarioResult, ScenarioRun, earned};
@@ -207,7 +206,7 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
     );
     // An author should know if even the best code gets this note.
     for run in &observed.first {
-        if let Some(note) = run.cost_note() {
+        if let Some(note) = run.notes.cost.clone() {
             what += &format!("; readers get a note on `{}`: {note}", run.result.test);
         }
         if let Some(note) = unused_note(run) {
@@ -219,7 +218,8 @@ fn solution(observed: &Observed) -> (Vec<String>, String) {
 
 /// Names the declared cluster sizes and faults that no run of a standard scenario had.
 fn unused_note(run: &ScenarioRun) -> Option<String> {
-    let Unused { sizes, faults } = run.search_note()?.into();
+    let search = run.notes.search.clone()?;
+    let (sizes, faults) = (search.unused_sizes, search.unused_faults);
     let mut unused = match sizes[..] {
         // `max_nodes` can declare dozens of sizes.
         [first, .., last] if sizes.len() > 3 => {
@@ -249,7 +249,7 @@ fn all_pass(runs: &[ScenarioRun]) -> Vec<String> {
         .filter(|run| run.result.outcome != Outcome::Passed);
     let asserting = runs
         .iter()
-        .find(|run| run.has_passed() && run.assertion_note().is_some());
+        .find(|run| run.has_passed() && run.notes.assertion.is_some());
     let assertion = asserting.map(|run| {
         let test = &run.result.test;
         format!("`{test}` passes, but breaks an assertion of the nodes; grade this code as the exercise to see the run")
@@ -382,7 +382,8 @@ pub fn caught(outcome: &Outcome) -> Caught<'_> {
         Outcome::Passed
         | Outcome::NotImplemented { .. }
         | Outcome::NoVerdict { .. }
-        | Outcome::CourseFault { .. } => Caught::Not,
+        | Outcome::CourseFault { .. }
+        | Outcome::UnfitPlan { .. } => Caught::Not,
     }
 }
 
@@ -393,7 +394,7 @@ fn same_twice(first: &[ScenarioRun], again: &[ScenarioRun]) -> Vec<String> {
     });
     let differ = pairs.filter(|(first, again)| {
         // A process that crashed or was killed left no record. Then its outcomes must be the same.
-        first.record != again.record || first.result.outcome != again.result.outcome
+        first != again
     });
     differ
         .map(|(first, _)| {
@@ -419,9 +420,10 @@ pub(super) fn words(result: &ScenarioResult) -> String {
         Outcome::NotDeterministic(difference) => {
             format!("it is not deterministic: {}", difference.run)
         }
-        Outcome::NeverReturns(stuck) => {
-            format!("`{}` of {} takes too long", stuck.callback, stuck.node)
-        }
+        Outcome::NeverReturns(stuck) => match &stuck.node {
+            Some(node) => format!("`{}` of {node} takes too long", stuck.callback),
+            None => format!("`{}` takes too long", stuck.callback),
+        },
         Outcome::Storm(story) => format!("it causes a message storm: {}", story.broken),
         Outcome::Crashed(Crash::Panicked(story)) => format!("it panicked: {}", story.broken),
         Outcome::Crashed(Crash::StackOverflow(_)) => "its stack overflowed".to_owned(),
@@ -432,6 +434,7 @@ pub(super) fn words(result: &ScenarioResult) -> String {
         Outcome::Crashed(Crash::Killed { by, .. }) => format!("it was killed by {by}"),
         Outcome::NoVerdict { reason } => format!("there is no verdict: {reason}"),
         Outcome::CourseFault { reason } => format!("the suite is at fault: {reason}"),
+        Outcome::UnfitPlan { reason } => format!("its plan cannot be replayed: {reason}"),
     }
 }
 
@@ -460,9 +463,12 @@ pub(super) fn unstated_promises(mine: &[(&Built, &Option<Observed>)]) -> BTreeSe
 
 #[cfg(test)]
 mod tests {
+    use formats::extended_search::SearchNote;
+    use formats::record::Notes;
+
     use super::*;
 
-    fn judge_solution(unused: &str) -> (Vec<String>, String) {
+    fn judge_solution(sizes: &[usize], faults: &[&str]) -> (Vec<String>, String) {
         let result = ScenarioResult {
             test: "elects".to_owned(),
             title: String::new(),
@@ -472,9 +478,21 @@ mod tests {
             effort: Effort::default(),
             picture: None,
         };
-        let record = format!(r#"{{"search":{{"unused":[{unused}]}}}}"#).into_bytes();
+        let search = SearchNote {
+            parts: 0,
+            unused_sizes: sizes.to_vec(),
+            unused_faults: faults.iter().map(|name| (*name).to_owned()).collect(),
+        };
+        let notes = Notes {
+            search: Some(search),
+            ..Notes::default()
+        };
         solution(&Observed {
-            first: vec![ScenarioRun { result, record }],
+            first: vec![ScenarioRun {
+                result,
+                notes,
+                is_recorded: true,
+            }],
             again: Vec::new(),
             fresh: None,
         })
@@ -482,13 +500,13 @@ mod tests {
 
     #[test]
     fn a_size_or_fault_that_never_occurs_is_noted_but_fails_nothing() {
-        let (reasons, what) = judge_solution(r#""3 nodes","pauses""#);
+        let (reasons, what) = judge_solution(&[3], &["pauses"]);
         assert!(reasons.is_empty(), "{reasons:?}");
         assert!(
             what.contains("no run of `elects` had 3 nodes or pauses"),
             "{what}"
         );
 
-        assert!(!judge_solution("").1.contains("no run of"));
+        assert!(!judge_solution(&[], &[]).1.contains("no run of"));
     }
 }

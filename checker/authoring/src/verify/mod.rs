@@ -25,7 +25,6 @@ mod silence;
 mod sources;
 pub mod standard;
 mod stories;
-mod unused;
 
 use std::collections::BTreeMap;
 use std::io::Write;

@@ -64,7 +64,7 @@ pub fn observe(program: &Program) -> Result<Observed> {
         // One failure shows that shrinking and telling repeat. The solution shows it for the runs of every scenario.
         let runs = scenarios.iter().zip(&observed.first);
         // A suite that was ended left no bytes to compare.
-        let told = runs.filter(|(_, run)| !run.record.is_empty());
+        let told = runs.filter(|(_, run)| run.is_recorded);
         // On its own, a pass would get the extended search that another failure has prevented.
         let complete = told.filter(|(_, run)| run.parts_left() == 0);
         let cheapest = complete.min_by_key(|(_, run)| run.result.effort.events);

@@ -113,7 +113,11 @@ impl Found {
             Some(Run::Example | Run::Plan | Run::Script) => None,
             // The search went on, so this run is only the example of a cost that is too high on average.
             Some(Run::Seed { seed, .. }) if seed < effort.seeds => None,
-            Some(Run::Schedule { schedule }) if schedule < effort.schedules => None,
+            Some(Run::Schedule { schedule: number } | Run::Trial { trial: number })
+                if number < effort.schedules =>
+            {
+                None
+            }
             _ => Some(("run", runs(effort).max(1), runs(budget))),
         };
         let spent = run.map_or(0, |(_, number, of)| (number - 1) * 1_000 / of.max(1));

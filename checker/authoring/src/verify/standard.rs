@@ -20,7 +20,7 @@ pub fn standard_scenarios(solution: &Program) -> Result<Vec<Scenario>> {
     let runs = solution.run_own(scenarios, |options| options.shrinks = false)?;
 
     // A failure has no such report, and must not be hidden.
-    let may_be_standard = |run: &ScenarioRun| run.search_note().is_some() || !run.has_passed();
+    let may_be_standard = |run: &ScenarioRun| run.notes.search.is_some() || !run.has_passed();
     let standard = scenarios
         .iter()
         .zip(&runs)

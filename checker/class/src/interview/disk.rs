@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use formats::event::{DiskKey, EventKind};
 use formats::label::Value;
+use formats::trace::{EventKind, ListPart, Write};
 
 /// The contents of a disk, as JSON by key.
 #[derive(Clone, Default)]
@@ -19,34 +19,6 @@ pub struct Entry<'d> {
     pub key: &'d str,
     pub value: &'d str,
     pub is_synced: bool,
-}
-
-/// A change to a disk.
-pub enum Write<'t> {
-    Set { key: &'t str, value: &'t str },
-    Remove { key: &'t str },
-    Append { key: &'t str, item: &'t str },
-    Truncate { key: &'t str, length: usize },
-}
-
-impl<'t> Write<'t> {
-    /// An ordinary key can look like a part of a list, so this also needs the `methods` that the
-    /// callback called.
-    pub fn of(key: &'t str, value: Option<&'t str>, methods: &[&str]) -> Write<'t> {
-        match (DiskKey::decode(key), value) {
-            (DiskKey::Entry { list, .. }, Some(item)) if methods.contains(&"append") => {
-                Write::Append { key: list, item }
-            }
-            (DiskKey::Tail { list, from }, None) if methods.contains(&"truncate") => {
-                Write::Truncate {
-                    key: list,
-                    length: from,
-                }
-            }
-            (_, Some(value)) => Write::Set { key, value },
-            (_, None) => Write::Remove { key },
-        }
-    }
 }
 
 impl Disk {
@@ -66,12 +38,10 @@ impl Disk {
             .sum()
     }
 
-    /// Applies an event of the disk's node. `methods` are those that its callback called.
-    pub fn apply(&mut self, event: EventKind<'_>, methods: &[&str]) {
+    /// Applies an event of the disk's node.
+    pub fn apply(&mut self, event: &EventKind) {
         match event {
-            EventKind::Write { key, value } => {
-                self.write(Write::of(key, value, methods));
-            }
+            EventKind::Write(write) => self.write(write),
             EventKind::Sync => self.synced.clone_from(&self.current),
             EventKind::Crash { lost } => {
                 for key in lost {
@@ -90,16 +60,17 @@ impl Disk {
         }
     }
 
-    fn write(&mut self, write: Write<'_>) {
-        match write {
-            Write::Set { key, value } => {
-                self.current.insert(key.to_owned(), value.to_owned());
+    fn write(&mut self, Write { key, part, value }: &Write) {
+        match (part, value) {
+            (None, Some(value)) => {
+                self.current.insert(key.clone(), value.clone());
             }
-            Write::Remove { key } => {
+            (None, None) => {
                 self.current.remove(key);
             }
-            Write::Append { key, item } => self.change_list(key, usize::MAX, Some(item)),
-            Write::Truncate { key, length } => self.change_list(key, length, None),
+            (Some(ListPart::Entry(kept) | ListPart::Tail(kept)), added) => {
+                self.change_list(key, *kept, added.as_deref());
+            }
         }
     }
 
@@ -115,8 +86,9 @@ impl Disk {
 mod tests {
     use super::*;
 
-    fn write(disk: &mut Disk, method: &str, key: &str, value: Option<&str>) {
-        disk.apply(EventKind::Write { key, value }, &[method]);
+    fn write(disk: &mut Disk, key: &str, part: Option<ListPart>, value: Option<&str>) {
+        let (key, value) = (key.to_owned(), value.map(str::to_owned));
+        disk.apply(&EventKind::Write(Write { key, part, value }));
     }
 
     fn entries(disk: &Disk) -> Vec<(&str, &str, bool)> {
@@ -128,16 +100,11 @@ mod tests {
     #[test]
     fn a_list_is_one_value_however_it_was_written() {
         let mut disk = Disk::default();
-        write(
-            &mut disk,
-            "write",
-            "log",
-            Some(r#"[{"a":"],\"'"},"x: y",2]"#),
-        );
-        write(&mut disk, "truncate", "log[2..]", None);
-        write(&mut disk, "append", "log[2]", Some("[3,4]"));
-        write(&mut disk, "append", "new[0]", Some("5"));
-        write(&mut disk, "write", "plain[0]", Some("6"));
+        write(&mut disk, "log", None, Some(r#"[{"a":"],\"'"},"x: y",2]"#));
+        write(&mut disk, "log", Some(ListPart::Tail(2)), None);
+        write(&mut disk, "log", Some(ListPart::Entry(2)), Some("[3,4]"));
+        write(&mut disk, "new", Some(ListPart::Entry(0)), Some("5"));
+        write(&mut disk, "plain[0]", None, Some("6"));
         assert_eq!(
             entries(&disk),
             [
@@ -151,14 +118,14 @@ mod tests {
     #[test]
     fn a_crash_undoes_only_the_writes_that_it_loses() {
         let mut disk = Disk::default();
-        write(&mut disk, "write", "a", Some("1"));
-        disk.apply(EventKind::Sync, &[]);
-        write(&mut disk, "remove", "a", None);
-        write(&mut disk, "write", "b", Some("2"));
-        write(&mut disk, "write", "c", Some("3"));
+        write(&mut disk, "a", None, Some("1"));
+        disk.apply(&EventKind::Sync);
+        write(&mut disk, "a", None, None);
+        write(&mut disk, "b", None, Some("2"));
+        write(&mut disk, "c", None, Some("3"));
 
         let lost = vec!["a".to_owned(), "b".to_owned()];
-        disk.apply(EventKind::Crash { lost: &lost }, &[]);
+        disk.apply(&EventKind::Crash { lost });
         assert_eq!(entries(&disk), [("a", "1", true), ("c", "3", true)]);
     }
 }

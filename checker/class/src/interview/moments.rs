@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use formats::analysis::Analysis;
-use formats::event::EventKind;
 use formats::hash::fnv;
+use formats::trace::EventKind;
 use story::timeline::{Details, Timeline};
 
 use super::question::{self, Question, State, fields};
@@ -194,7 +194,7 @@ fn with_details<'a, 'r>(run: &'a Run<'r>, timeline: &Timeline<'_>) -> Vec<(&'a S
 /// Whether the trace has a step's whole input, and exactly what it did.
 fn is_fully_recorded(run: &Run<'_>, step: &Step<'_>) -> bool {
     let calls = &run.trace.calls;
-    let request = match step.input.kind() {
+    let request = match step.input.what {
         EventKind::Request { call } => Some(&calls[call].request),
         _ => None,
     };

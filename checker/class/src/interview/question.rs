@@ -1,12 +1,11 @@
 //! A question and its answer. Values are never shortened, because any part may matter.
 
 use formats::Time;
-use formats::event::EventKind;
 use formats::label::Value;
 use formats::micros::micros_in_words;
-use formats::trace::Trace;
+use formats::trace::{EventKind, ListPart, Trace, Write};
 
-use super::disk::{Disk, Write};
+use super::disk::Disk;
 use super::source::Excerpt;
 use super::steps::Step;
 
@@ -75,10 +74,10 @@ pub fn fields(state: &str) -> Vec<(String, String)> {
 
 /// What a step handles, as the rest of a sentence that begins with its node.
 pub fn input(trace: &Trace, step: &Step<'_>) -> Option<Phrase> {
-    Some(match step.input.kind() {
+    Some(match &step.input.what {
         EventKind::Request { call } => phrase(
             "receives this request from a client",
-            &trace.calls[call].request,
+            &trace.calls[*call].request,
         ),
         EventKind::Disconnect { peer } => phrase(
             "learns of a broken connection",
@@ -98,10 +97,7 @@ pub fn input(trace: &Trace, step: &Step<'_>) -> Option<Phrase> {
 
 /// What a step does, grouped by kind: disk, replies, messages, timers.
 pub fn actions(trace: &Trace, step: &Step<'_>) -> Vec<Phrase> {
-    let on_disk = step
-        .disk_events
-        .iter()
-        .map(|event| disk_action(*event, &step.methods));
+    let on_disk = step.disk_events.iter().map(|event| disk_action(event));
     let mut actions = Vec::from_iter(on_disk);
 
     for call in step
@@ -135,7 +131,7 @@ pub fn actions(trace: &Trace, step: &Step<'_>) -> Vec<Phrase> {
 
 /// What a step does not do. Both the trace and the recorded calls must lack the action.
 pub fn non_actions(step: &Step<'_>) -> Vec<&'static str> {
-    let syncs = step.disk_events.contains(&EventKind::Sync);
+    let syncs = step.disk_events.contains(&&EventKind::Sync);
     let kinds = [
         (step.writes(), "write", "Writes nothing to its disk"),
         (syncs, "sync", "Does not sync its disk"),
@@ -150,15 +146,15 @@ pub fn non_actions(step: &Step<'_>) -> Vec<&'static str> {
         .collect()
 }
 
-fn disk_action(event: EventKind<'_>, methods: &[&str]) -> Phrase {
-    let EventKind::Write { key, value } = event else {
+fn disk_action(event: &EventKind) -> Phrase {
+    let EventKind::Write(Write { key, part, value }) = event else {
         return phrase("Syncs its disk", "");
     };
-    match Write::of(key, value, methods) {
-        Write::Set { key, value } => phrase(format!("Writes {key:?} to its disk:"), value),
-        Write::Remove { key } => phrase(format!("Removes {key:?} from its disk"), ""),
-        Write::Append { key, item } => phrase(format!("Appends to {key:?} on its disk:"), item),
-        Write::Truncate { key, length } => phrase(
+    match (part, value) {
+        (None, Some(value)) => phrase(format!("Writes {key:?} to its disk:"), value),
+        (None, None) => phrase(format!("Removes {key:?} from its disk"), ""),
+        (Some(_), Some(item)) => phrase(format!("Appends to {key:?} on its disk:"), item),
+        (Some(ListPart::Entry(length) | ListPart::Tail(length)), None) => phrase(
             format!("Truncates {key:?} on its disk to length {length}"),
             "",
         ),

@@ -2,9 +2,8 @@
 
 use formats::Time;
 use formats::callbacks::{Callback, callbacks};
-use formats::event::EventKind;
 use formats::sample::SampledRun;
-use formats::trace::{Trace, TraceEvent, TraceMessage, TraceSpanKind};
+use formats::trace::{EventKind, Trace, TraceEvent, TraceMessage, TraceSpanKind};
 
 use super::disk::Disk;
 
@@ -24,7 +23,7 @@ pub struct Step<'r> {
     /// The methods of the context that it called, such as `send`.
     pub methods: Vec<&'r str>,
     /// Its writes and syncs, in order.
-    pub disk_events: Vec<EventKind<'r>>,
+    pub disk_events: Vec<&'r EventKind>,
     pub disk_before: Disk,
     /// Whether a crash or a panic may have ended it early.
     pub is_cut_short: bool,
@@ -34,7 +33,7 @@ impl Step<'_> {
     pub fn writes(&self) -> bool {
         self.disk_events
             .iter()
-            .any(|event| *event != EventKind::Sync)
+            .any(|event| **event != EventKind::Sync)
     }
 
     pub fn changes_memory(&self) -> bool {
@@ -58,13 +57,13 @@ impl Step<'_> {
     }
 
     pub fn is_start(&self) -> bool {
-        matches!(self.input.kind(), EventKind::Start | EventKind::Restart)
+        matches!(self.input.what, EventKind::Start | EventKind::Restart)
     }
 
     pub fn disk_after(&self) -> Disk {
         let mut disk = self.disk_before.clone();
         for event in &self.disk_events {
-            disk.apply(*event, &self.methods);
+            disk.apply(event);
         }
         disk
     }
@@ -99,7 +98,7 @@ impl<'r> Run<'r> {
                     .filter(|site| site.callback == steps.len());
                 steps.push(Step {
                     input: event,
-                    received: match event.kind() {
+                    received: match event.what {
                         EventKind::Deliver { message } => trace.messages.get(message),
                         _ => None,
                     },
@@ -115,11 +114,11 @@ impl<'r> Run<'r> {
                     callback,
                 });
             } else if let Some(step) = steps.iter_mut().rfind(|step| step.callback.node == node) {
-                disks[node].apply(event.kind(), &step.methods);
-                match event.kind() {
+                disks[node].apply(&event.what);
+                match event.what {
                     _ if event.at != step.input.at => {}
-                    EventKind::Write { .. } | EventKind::Sync => {
-                        step.disk_events.push(event.kind());
+                    EventKind::Write(_) | EventKind::Sync => {
+                        step.disk_events.push(&event.what);
                     }
                     EventKind::Crash { .. }
                     | EventKind::MachineLoss

@@ -4,8 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use formats::event::EventKind;
-use formats::trace::{Fate, TraceMessage};
+use formats::trace::{EventKind, Fate, TraceMessage};
 
 use super::steps::{Run, Step};
 
@@ -45,7 +44,7 @@ pub struct Topics<'a, 'r> {
 impl Topics<'_, '_> {
     /// The topic of a step, and sentences about what led up to it. `None` if nothing happens.
     pub fn of(&self, step: &Step<'_>) -> Option<(Topic, String)> {
-        let after_fault = match step.input.kind() {
+        let after_fault = match step.input.what {
             EventKind::Start => return None,
             EventKind::Restart => return self.restart(step),
             EventKind::Timer { .. } | EventKind::Disconnect { .. } => self.retry(step),

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use formats::trace::{Gap, Trace, TraceEventKind};
+use formats::trace::{EventKind, Gap, Trace};
 use formats::trace_limits;
 
 use crate::sanitize::LONGEST;
@@ -101,7 +101,7 @@ fn is_causal(trace: &Trace) -> bool {
     let mut delivered = BTreeSet::new();
     let mut events = trace.events.iter().enumerate();
     events.all(|(index, event)| match event.what {
-        TraceEventKind::Deliver { message } => {
+        EventKind::Deliver { message } => {
             delivered.insert(message) && trace.messages[message].cause.is_none_or(|it| it < index)
         }
         _ => true,
@@ -113,7 +113,6 @@ mod tests {
     use std::sync::LazyLock;
 
     use formats::record::{Effort, Story};
-    use formats::released::{mark_as_unsafe, take_unsafe_mark};
     use serde_json::Value;
 
     use super::*;
@@ -220,14 +219,5 @@ mod tests {
             text.ends_with(HINT) && text.contains("lines left out]"),
             "{text}"
         );
-    }
-
-    #[test]
-    fn the_unsafe_mark_leaves_the_trace_intact() {
-        let mut trace = recorded().trace.unwrap();
-        assert!(!take_unsafe_mark(&mut trace));
-        mark_as_unsafe(&mut trace);
-        assert!(take_unsafe_mark(&mut trace));
-        assert_eq!(Some(trace), recorded().trace);
     }
 }

@@ -3,10 +3,9 @@
 use formats::cost_note::CostNote;
 use formats::plan::Fault;
 use formats::record::Story;
-use formats::released::take_unsafe_mark;
 use formats::trace::TraceSpanKind;
 
-use super::failure::{describe, trace_mut};
+use super::failure::describe;
 use crate::line::{Finding, FindingExtras, Scenario, cut};
 use checker::report::{Next, Report};
 use course::model::{Course, Exercise};
@@ -60,21 +59,22 @@ pub fn take_extras(examined: &mut [Examined]) -> FindingExtras {
         .filter_map(|scenario| Some((scenario.result.test.clone(), scenario.cost_note.take()?)));
     FindingExtras {
         cost_notes: notes.collect(),
-        unsafe_scenarios: take_unsafe_scenarios(examined),
+        unsafe_scenarios: unsafe_scenarios(examined),
         started_from: None,
     }
 }
 
-/// The scenarios in which the suite has marked the failure as a broken safety promise. Removes the marks from the stories.
-fn take_unsafe_scenarios(examined: &mut [Examined]) -> Vec<String> {
-    let mut tests = Vec::new();
-    for Examined { result, .. } in examined {
-        let is_marked = trace_mut(&mut result.outcome).is_some_and(take_unsafe_mark);
-        if is_marked && matches!(result.outcome, Outcome::Broken(_)) {
-            tests.push(result.test.clone());
-        }
-    }
-    tests
+/// The scenarios in which the suite says that the failure breaks a safety promise.
+fn unsafe_scenarios(examined: &[Examined]) -> Vec<String> {
+    let breaks_safety = |outcome: &Outcome| match outcome {
+        Outcome::Broken(story) => story.trace.iter().any(|trace| trace.failure.breaks_safety),
+        _ => false,
+    };
+    let results = examined.iter().map(|scenario| &scenario.result);
+    results
+        .filter(|result| breaks_safety(&result.outcome))
+        .map(|result| result.test.clone())
+        .collect()
 }
 
 pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Finding {
@@ -82,7 +82,9 @@ pub fn found(course: &Course, exercise: &Exercise, examined: &[Examined]) -> Fin
     // If one scenario has no verdict, the exercise has none, and will be graded again.
     let unknown = results.iter().find_map(|result| match &result.outcome {
         Outcome::NoVerdict { reason } => Some(reason.clone()),
-        Outcome::CourseFault { reason } => Some(format!("the suite is at fault: {reason}")),
+        Outcome::CourseFault { reason } | Outcome::UnfitPlan { reason } => {
+            Some(format!("the suite is at fault: {reason}"))
+        }
         _ => None,
     });
     if let Some(reason) = unknown {

@@ -362,7 +362,7 @@ impl<'c> Grader<'c> {
         }
         Ok(Examined {
             is_extended,
-            cost_note: run.cost_note(),
+            cost_note: run.notes.cost.clone(),
             result: run.result,
             is_hidden: search.secret.is_some(),
             is_thorough: search.is_thorough,

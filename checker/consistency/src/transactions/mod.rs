@@ -136,7 +136,7 @@ where
                 transaction.map_or(Vec::new(), |it| it.in_words())
             },
             circumstances: &|place| telling::circumstances(history, place),
-            table: &|places, marked| telling::table(history, places, marked, places.len()),
+            beginnings: &|places, marked| telling::beginnings(history, places, marked),
         };
         SerializabilityError::Violated(words.tell(&finding))
     })

@@ -24,8 +24,8 @@ pub(super) struct Words<'a> {
     pub(super) steps: &'a dyn Fn(usize) -> Vec<String>,
     /// Says when the call at this place ran, and who sent it where.
     pub(super) circumstances: &'a dyn Fn(usize) -> String,
-    /// Returns the simulator's rows for the calls at these places, with a mark on one of them.
-    pub(super) table: &'a dyn Fn(&[usize], usize) -> Vec<String>,
+    /// Returns how the simulator's rows begin for the calls at these places, with a mark on one of them.
+    pub(super) beginnings: &'a dyn Fn(&[usize], usize) -> Vec<String>,
 }
 
 /// The transactions that a text mentions, in the order in which they began. They are called T1, T2, and so on.
@@ -224,11 +224,9 @@ impl Words<'_> {
     /// Returns one row for each transaction. It begins as the simulator's rows do, because a story recognizes the calls
     /// that a failure cites by their times and nodes.
     fn rows(&self, cast: &Cast, marked: usize) -> Vec<String> {
-        let rows = (self.table)(&self.places(cast), self.history.transactions[marked].place);
+        let rows = (self.beginnings)(&self.places(cast), self.history.transactions[marked].place);
         let row = |(row, &transaction): (&String, &usize)| {
-            let node = row.find('→').unwrap_or(0);
-            let end = row[node..].find("  ").map_or(row.len(), |end| node + end);
-            let start = format!("{}  {}", &row[..end], cast.name(transaction));
+            let start = format!("{row}{}", cast.name(transaction));
             let whole = format!("{start}{}", self.summary(transaction));
             shortened(&whole, WIDTH.max(start.chars().count() + 1))
         };

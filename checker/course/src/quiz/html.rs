@@ -64,11 +64,11 @@ fn question(question: &Question, number: usize, of: usize) -> String {
             title: "The run",
         };
         // In a hunt, any step may be the one that rules out a wrong answer.
-        let figure = match question.id.starts_with("hunt_") {
-            true => picture::question(trace, &caption),
-            false => Excerpt::most_relevant(trace)
-                .for_question()
-                .figure(&caption),
+        let figure = if question.is_hunt {
+            picture::question(trace, &caption)
+        } else {
+            let excerpt = Excerpt::most_relevant(trace).for_question();
+            excerpt.figure(&caption)
         };
         lines.push(figure.trim_end().to_owned());
     }

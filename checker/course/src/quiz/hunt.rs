@@ -19,16 +19,14 @@ use super::{Question, Quiz};
 use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::Source;
 use crate::model::Exercise;
+use crate::recordings::migrations::{HUNT_FORMATS, format_of, migrate_hunt, migrated};
 use crate::recordings::reference::{Reference, Run, TRACE_LIMIT};
 
 /// The name of the file in the exercise's folder.
 pub const FILE: &str = "hunt.json";
 
-/// The format of a file without [`Reasons`]. This version still reads it.
-pub const FORMAT: u32 = 1;
-
 /// The format that this version writes.
-pub const FORMAT_WITH_REASONS: u32 = 2;
+pub const FORMAT: u32 = 3;
 
 /// What rules out each wrong answer, by the slug of the culprit and then of the survivor. Plain text, with backticks.
 pub type Reasons = BTreeMap<String, BTreeMap<String, String>>;
@@ -47,25 +45,16 @@ impl HuntFile {
     /// A file in the current format.
     pub fn new(cases: Vec<Case>, reasons: Reasons) -> HuntFile {
         HuntFile {
-            format: FORMAT_WITH_REASONS,
+            format: FORMAT,
             cases,
             reasons,
         }
     }
 }
 
-/// The part of the file that both formats have.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Hunt {
-    /// The format number.
-    pub format: u32,
-    /// One case per question.
-    pub cases: Vec<Case>,
-}
-
 /// A run that breaks one wrong implementation, and that some others survive.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub struct Case {
     /// The right answer.
     pub culprit: Bug,
@@ -77,8 +66,13 @@ pub struct Case {
     pub promise: String,
     /// What the check found instead.
     pub broken: String,
-    /// The faults and operations, in words.
-    pub steps: Vec<String>,
+    /// The faults, in words.
+    pub faults: Vec<String>,
+    /// A shorter list of them, if there are many.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folded_faults: Option<Vec<String>>,
+    /// The calls of clients, or the inputs of a function, in words.
+    pub operations: Vec<String>,
     /// The plan that replays the run.
     pub plan: Plan,
     /// The picture of the run.
@@ -103,8 +97,10 @@ pub struct Bug {
 pub enum Picture {
     /// The whole run, which readers of the book can step through.
     Trace(Trace),
-    /// Lines of text: the table of a function, or the diagram of a run that is too large to keep.
+    /// The diagram of a run that is too large to keep.
     Text(Vec<String>),
+    /// The table of a function.
+    Table(Vec<String>),
 }
 
 /// The cases of an exercise; none if it has no hunt.
@@ -122,23 +118,34 @@ fn read_file(root: &Path, exercise: &Exercise) -> Result<Option<HuntFile>, Probl
         Err(problem) if problem.code == Code::FileMissing => return Ok(None),
         read => read?,
     };
-    let problem = match serde_json::from_str::<HuntFile>(&source.text) {
-        Ok(mut hunt) if matches!(hunt.format, FORMAT | FORMAT_WITH_REASONS) => {
+    let problem = match parse(&source.text) {
+        Ok(mut hunt) => {
             for Case { plan, .. } in &mut hunt.cases {
                 plan.scenario = exercise.current_name(&plan.scenario);
             }
             return Ok(Some(hunt));
         }
-        Ok(HuntFile { format, .. }) => Problem::new(
-            Code::Format,
-            format!(
-                "format {format} of hunts is not supported; this checker reads formats {FORMAT} and {FORMAT_WITH_REASONS}"
-            ),
-        ),
-        Err(error) => Problem::new(Code::Json, format!("this is not a hunt: {error}")),
+        Err(problem) => problem,
     };
     let help = format!("restore it, or run `cargo checker record {}`", exercise.id);
     Err(problem.in_file(name).help(help))
+}
+
+fn parse(text: &str) -> Result<HuntFile, Problem> {
+    let not_a_hunt = |error| Problem::new(Code::Json, format!("this is not a hunt: {error}"));
+    match format_of(text) {
+        Some(format) if HUNT_FORMATS.contains(&format) => {
+            let text = migrated(text, migrate_hunt);
+            serde_json::from_str(&text.unwrap_or_default()).map_err(not_a_hunt)
+        }
+        Some(format) if format != u64::from(FORMAT) => Err(Problem::new(
+            Code::Format,
+            format!(
+                "format {format} of hunts is not supported; this checker reads formats 1 to {FORMAT}"
+            ),
+        )),
+        _ => serde_json::from_str(text).map_err(not_a_hunt),
+    }
 }
 
 /// The cases as questions, in the same order, with the [`Reasons`] in the exercise's file.
@@ -182,7 +189,7 @@ impl Case {
             formerly: Vec::new(),
             setting: Some(self.story()),
             prompt: match &self.picture {
-                Picture::Text(lines) if !lines.is_empty() => {
+                Picture::Text(lines) | Picture::Table(lines) if !lines.is_empty() => {
                     format!("{PROMPT}\n\n{}", fenced(lines))
                 }
                 _ => PROMPT.to_owned(),
@@ -196,13 +203,15 @@ impl Case {
             explanation: self.explanation.clone(),
             hint: Some(HINT.to_owned()),
             tags: Vec::new(),
+            lesson: None,
+            is_hunt: true,
         }
     }
 
     /// The story in Markdown.
     fn story(&self) -> String {
         let broken = paragraphs(&self.broken);
-        let steps = self.steps.iter();
+        let steps = self.faults.iter().chain(&self.operations);
         let steps: String = steps
             .map(|step| format!("1. {}\n", literal(step)))
             .collect();

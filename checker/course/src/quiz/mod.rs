@@ -26,8 +26,8 @@ pub mod width;
 pub use html::{SCRIPT, STYLE, html};
 pub use load::{Loaded, load, of_chapter};
 pub use model::{Question, Quiz};
+pub(crate) use read::Draft;
 pub use read::parse;
-pub(crate) use read::{LessonKeys, parse_with_lessons};
 pub use unsupported::unsupported_markup;
 
 /// A text as inline HTML for a Markdown page.

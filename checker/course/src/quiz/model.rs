@@ -37,6 +37,10 @@ pub struct Question {
     pub hint: Option<String>,
     /// Its topics, in kebab-case.
     pub tags: Vec<String>,
+    /// The page that asks it, relative to `book/src`.
+    pub lesson: Option<String>,
+    /// Whether it is a case of an exercise's hunt, and not from a quiz file.
+    pub is_hunt: bool,
 }
 
 /// The type of answer, with the right answer.

@@ -38,6 +38,8 @@ pub struct Drafted {
     pub id: Range<usize>,
     /// The position of its recording's name.
     pub trace: Option<Range<usize>>,
+    /// The position of its lesson.
+    pub lesson: Option<Range<usize>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -58,23 +60,11 @@ const TYPES: [(&str, Type); 3] = [
 /// # Errors
 /// All problems that can be found without reading other files.
 pub fn parse(source: &Source) -> Result<Draft, Vec<Problem>> {
-    parse_with_lessons(source).map(|(draft, _)| draft)
-}
-
-/// The `lesson` of each question that has one, by the question's id. The released types have no field for it.
-pub(crate) type LessonKeys = BTreeMap<String, At<String>>;
-
-pub(crate) fn parse_with_lessons(source: &Source) -> Result<(Draft, LessonKeys), Vec<Problem>> {
     Reader::parse(source, Keys::Of(&QUIZ), |top| {
         let settings = settings(top);
         let questions = top.tables("questions", "[[questions]]", Keys::Of(&QUESTION), |table| {
-            let lesson = table.optional_text("lesson");
-            let drafted = question(table, &settings)?;
-            let lesson = lesson.map(|lesson| (drafted.question.id.clone(), lesson));
-            Some((drafted, lesson))
+            question(table, &settings)
         });
-        let (questions, lessons): (Vec<_>, Vec<_>) = questions.into_iter().unzip();
-        let lessons = lessons.into_iter().flatten().collect();
         if !top.has("questions") {
             let problem = Problem::new(Code::MissingKey, "the quiz has no questions");
             let advice = "add a [[questions]] with `type`, `id`, `prompt`, `answer` and `context`";
@@ -88,7 +78,7 @@ pub(crate) fn parse_with_lessons(source: &Source) -> Result<(Draft, LessonKeys),
             |id| format!("a second question has the id `{id}`"),
             UNIQUE,
         );
-        Some((Draft { questions }, lessons))
+        Some(Draft { questions })
     })
 }
 
@@ -108,6 +98,7 @@ fn settings(top: &Table) -> BTreeMap<String, String> {
 }
 
 fn question(table: &Table, settings: &BTreeMap<String, String>) -> Option<Drafted> {
+    let (lesson, lesson_span) = table.optional_text("lesson").unzip();
     let id = table
         .text("id")
         .and_then(|id| check_id(table, "a question", id));
@@ -140,9 +131,12 @@ fn question(table: &Table, settings: &BTreeMap<String, String>) -> Option<Drafte
             explanation: context?.0,
             hint: hint.map(|(hint, _)| hint),
             tags: tags?,
+            lesson,
+            is_hunt: false,
         },
         id: id_span,
         trace,
+        lesson: lesson_span,
     })
 }
 

@@ -1,6 +1,7 @@
 //! Reads the files that runs leave behind: plans, records and traces.
 
 pub mod debrief;
+pub mod migrations;
 pub mod plan;
 pub mod record;
 pub mod reference;

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use formats::plan::{Fault, MANY_ENTRIES, PLAN_FORMAT, Plan, UNFIT};
-use serde::Deserialize;
+use formats::plan::{Fault, MANY_ENTRIES, PLAN_FORMAT, Plan};
 use serde_json::error::Category;
 
+use super::migrations::format_of;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
 use crate::diagnostics::source::Source;
 use crate::model::{Exercise, Scenario};
@@ -32,16 +32,12 @@ pub fn read(path: &Path, name: &str) -> Result<Plan, Problem> {
 /// # Errors
 /// The first problem: not JSON, another format, not a plan, or a rounded seed.
 pub fn parse(source: &Source) -> Result<Plan, Problem> {
-    /// What all versions have in common.
-    #[derive(Deserialize)]
-    struct Head {
-        format: u64,
-    }
-    if let Ok(Head { format }) = serde_json::from_str(&source.text)
-        && format != u64::from(PLAN_FORMAT)
+    if let Some(format) = format_of(&source.text)
+        && !(1..=u64::from(PLAN_FORMAT)).contains(&format)
     {
-        let message =
-            format!("format {format} is not supported; this checker reads format {PLAN_FORMAT}");
+        let message = format!(
+            "format {format} is not supported; this checker reads formats 1 to {PLAN_FORMAT}"
+        );
         let start = source.text.find("\"format\"").unwrap_or(0);
         let advice = if format > u64::from(PLAN_FORMAT) {
             "update the checker: a newer one saved this plan"
@@ -53,7 +49,7 @@ pub fn parse(source: &Source) -> Result<Plan, Problem> {
             .at(source, span, "")
             .help(advice));
     }
-    let plan: Plan = serde_json::from_str(&source.text).map_err(|error| {
+    let plan = formats::json::read_plan(&source.text).map_err(|error| {
         let what = match error.classify() {
             Category::Data => "this is not a plan",
             Category::Syntax | Category::Eof | Category::Io => "this is not JSON",
@@ -106,14 +102,11 @@ fn has_lost_its_seed(plan: &Plan) -> bool {
 
 const ORIGINAL: &str = "use the original plan, and edit it as text: JavaScript, jq and spreadsheets round large numbers";
 
-/// The problem of the plan in `path`, if that is the `reason` why a suite gave no verdict. Only a suite knows its nodes.
-pub fn unfit(reason: &str, path: &Path) -> Option<Problem> {
-    let problem = Problem::new(Code::BadValue, reason.strip_prefix(UNFIT)?);
-    Some(
-        problem
-            .in_file(path.display().to_string())
-            .help("correct it, or save it again with `cargo checker run EXERCISE`"),
-    )
+/// The problem of the plan in `path`, which a suite has rejected for this `reason`. Only a suite knows its nodes.
+pub fn unfit(reason: &str, path: &Path) -> Problem {
+    Problem::new(Code::BadValue, reason)
+        .in_file(path.display().to_string())
+        .help("correct it, or save it again with `cargo checker run EXERCISE`")
 }
 
 /// The problem of the plan in `path`, if its size explains why a suite fell silent. Other suites can replay plans of that size.
@@ -122,7 +115,7 @@ pub fn too_large(path: &Path) -> Option<Problem> {
     if plan.operations.len() + plan.faults.len() < MANY_ENTRIES {
         return None;
     }
-    unfit(&format!("{UNFIT}{}", plan.too_large()), path)
+    Some(unfit(&plan.too_large(), path))
 }
 
 /// The scenario of this exercise that the plan is for.

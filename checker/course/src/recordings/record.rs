@@ -8,7 +8,12 @@ use std::fs::File;
 use std::io::{self, BufRead, Read};
 use std::path::PathBuf;
 
-use formats::record::{Effort, Line, RECORD_FORMAT, Verdict};
+use formats::record::{Effort, Invocation, Line, Notes, RECORD_FORMAT, Verdict};
+
+use super::migrations::{RECORD_FORMAT_1, migrate_line, migrated};
+
+/// The formats that this version reads.
+const FORMATS: [u32; 2] = [RECORD_FORMAT_1, RECORD_FORMAT];
 
 /// The maximum size of a record, more than any suite needs. Anything beyond it is not read.
 const LIMIT: u64 = 256 * 1024 * 1024;
@@ -22,21 +27,6 @@ const LEFT: &[u8] = br#"{"line":"left"}"#;
 
 /// The start of the line that a suite writes before each run.
 const PROGRESS: &[u8] = br#"{"line":"progress""#;
-
-/// The callback that got stuck, or that was running when the process crashed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stuck {
-    /// The node's name.
-    pub node: String,
-    /// `on_start`, `on_request`, `on_message` or `on_timer`; or the name of a function under test.
-    pub callback: String,
-    /// Its input.
-    pub with: String,
-    /// The simulated time.
-    pub at: String,
-    /// The run.
-    pub run: String,
-}
 
 /// The progress of a scenario.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -56,8 +46,8 @@ pub struct Finished {
     pub verdict: Verdict,
     /// The effort it took, such as the number of runs.
     pub effort: Effort,
-    /// The line itself, without the token, which is different each time.
-    pub bytes: Vec<u8>,
+    /// What the suite reports beside the verdict.
+    pub notes: Notes,
 }
 
 /// Why a record is not valid.
@@ -117,6 +107,8 @@ pub struct Record {
     pending: Vec<u8>,
     entering: Vec<u8>,
     opened: bool,
+    /// Whether its first line gives an earlier format.
+    needs_migration: bool,
     /// The progress of the suite.
     pub reached: Reached,
     /// The verdict, if it has been reached.
@@ -138,6 +130,7 @@ impl Record {
             pending: Vec::new(),
             entering: Vec::new(),
             opened: false,
+            needs_migration: false,
             reached: Reached::default(),
             finished: None,
             flaw: None,
@@ -210,23 +203,18 @@ impl Record {
     }
 
     /// The callback that was entered last and has not returned, if the suite recorded it.
-    pub fn entering(&self) -> Option<Stuck> {
-        match parse(&self.entering) {
-            Some(Line::Entering {
-                node,
-                callback,
-                with,
-                at,
-                run,
-            }) => Some(Stuck {
-                node,
-                callback,
-                with,
-                at,
-                run,
-            }),
+    pub fn entering(&self) -> Option<Invocation> {
+        match self.parse_line(&self.entering)? {
+            Line::Entering(invocation) => Some(invocation),
             _ => None,
         }
+    }
+
+    fn parse_line(&self, line: &[u8]) -> Option<Line> {
+        if !self.needs_migration {
+            return parse(line);
+        }
+        parse(migrated(str::from_utf8(line).ok()?, migrate_line)?.as_bytes())
     }
 
     fn take_in(&mut self, line: &[u8]) {
@@ -246,7 +234,7 @@ impl Record {
             self.entering.clear();
             return;
         }
-        let parsed = match parse(line) {
+        let parsed = match self.parse_line(line) {
             Some(parsed) => parsed,
             None if !self.opened => {
                 return self.note(other_format(line).unwrap_or(Flaw::NotOpened));
@@ -255,14 +243,17 @@ impl Record {
         };
         match parsed {
             Line::Started { .. } if self.opened => self.note(Flaw::OpenedTwice),
-            Line::Started { format, .. } if format != RECORD_FORMAT => {
+            Line::Started { format, .. } if !FORMATS.contains(&format) => {
                 self.note(Flaw::Format(format))
             }
             Line::Started { token, .. } if token != self.token => self.note(Flaw::Token),
             Line::Started { scenario, .. } if scenario != self.scenario => {
                 self.note(Flaw::Scenario(scenario))
             }
-            Line::Started { .. } => self.opened = true,
+            Line::Started { format, .. } => {
+                self.opened = true;
+                self.needs_migration = format == RECORD_FORMAT_1;
+            }
             _ if !self.opened => self.note(Flaw::NotOpened),
             Line::Progress { done, of } => {
                 self.reached = Reached {
@@ -273,17 +264,19 @@ impl Record {
             }
             Line::Running => {}
             Line::Exploring { states, steps, .. } => self.reached.explored = (states, steps),
-            Line::Entering { .. } => self.entering = line.to_vec(),
+            Line::Entering(_) => self.entering = line.to_vec(),
             Line::Left => self.entering.clear(),
             Line::Finished { token, .. } if token != self.token => self.note(Flaw::Token),
             Line::Finished {
-                verdict, effort, ..
+                verdict,
+                effort,
+                notes,
+                ..
             } => {
-                let bytes = without(line, self.token.as_bytes());
                 self.finished = Some(Finished {
                     verdict: *verdict,
                     effort,
-                    bytes,
+                    notes: *notes,
                 });
             }
         }
@@ -303,17 +296,7 @@ fn parse<T: serde::de::DeserializeOwned>(line: &[u8]) -> Option<T> {
 fn other_format(line: &[u8]) -> Option<Flaw> {
     let value: serde_json::Value = parse(line)?;
     let format = u32::try_from(value.get("format")?.as_u64()?).ok()?;
-    (format != RECORD_FORMAT).then_some(Flaw::Format(format))
-}
-
-fn without(line: &[u8], token: &[u8]) -> Vec<u8> {
-    match line
-        .windows(token.len().max(1))
-        .position(|window| window == token)
-    {
-        Some(start) => [&line[..start], &line[start + token.len()..]].concat(),
-        None => line.to_vec(),
-    }
+    (!FORMATS.contains(&format)).then_some(Flaw::Format(format))
 }
 
 /// The lines of a text that ends with a line break. A line can have megabytes, and unlike `split`,
@@ -331,7 +314,7 @@ mod tests {
     use super::*;
     use std::io::Write;
 
-    const STARTED: &str = r#"{"line":"started","format":1,"token":"t0k","scenario":"s"}"#;
+    const STARTED: &str = r#"{"line":"started","format":2,"token":"t0k","scenario":"s"}"#;
     const PASSED: &str = r#"{"line":"finished","token":"t0k","verdict":{"outcome":"passed"},"effort":{"schedules":0,"seeds":9,"shrinks":0,"events":0,"messages":0}}"#;
 
     fn read(text: &str) -> Record {
@@ -357,7 +340,6 @@ mod tests {
         );
         let finished = record.finished.unwrap();
         assert_eq!(finished.verdict, Verdict::Passed);
-        assert!(!finished.bytes.windows(3).any(|window| window == b"t0k"));
     }
 
     #[test]
@@ -367,12 +349,12 @@ mod tests {
             (format!("{PASSED}\n"), Flaw::NotOpened),
             ("hello\n".to_owned(), Flaw::NotOpened),
             (
-                format!("{}\n", STARTED.replace(":1,", ":7,")),
+                format!("{}\n", STARTED.replace(":2,", ":7,")),
                 Flaw::Format(7),
             ),
             (
-                "{\"line\":\"began\",\"format\":2}\n".to_owned(),
-                Flaw::Format(2),
+                "{\"line\":\"began\",\"format\":3}\n".to_owned(),
+                Flaw::Format(3),
             ),
             (
                 format!("{}\n", STARTED.replace(r#""s""#, r#""another""#)),
@@ -399,18 +381,18 @@ mod tests {
 
     #[test]
     fn the_last_callback_entered_is_known() {
-        let entering = r#"{"line":"entering","node":"n1","callback":"on_timer","with":"Tick","at":"5 ms","run":"seed 2"}"#;
+        let entering = r#"{"line":"entering","node":"n1","callback":"on_timer","with":"Tick","at":"5 ms","run":{"by":"script"}}"#;
         let record = read(&format!(
             "{STARTED}\n{}\n{entering}\n",
             entering.replace("n1", "n0")
         ));
-        assert_eq!(record.entering().unwrap().node, "n1");
+        assert_eq!(record.entering().unwrap().node.unwrap(), "n1");
         assert_eq!(record.flaw, None);
     }
 
     #[test]
     fn a_callback_that_has_returned_is_not_to_blame() {
-        let entering = r#"{"line":"entering","node":"n1","callback":"on_timer","with":"Tick","at":"5 ms","run":"seed 2"}"#;
+        let entering = r#"{"line":"entering","node":"n1","callback":"on_timer","with":"Tick","at":"5 ms","run":{"by":"script"}}"#;
         let left = serde_json::to_string(&Line::Left).unwrap();
         assert_eq!(left.as_bytes(), LEFT);
         let record = read(&format!("{STARTED}\n{entering}\n{left}\n"));

@@ -41,14 +41,14 @@ test("a reader's design can print anything", () => {
 
 test("narration quotes the names from the code, and says what they are", () => {
   const nodes = ["n0", "n1", "n2"];
-  const calls = [{ client: 0, request: "Write(1)", response: "Written" }];
+  const calls = [{ client: { planned: 0 }, request: "Write(1)", response: "Written" }];
   const messages = [];
   const deliver = (from, to, label) => {
     messages.push({ from, to, label, fate: { kind: "delivered" } });
     return { node: to, what: { kind: "deliver", message: messages.length - 1 } };
   };
   const [request, reply] = ["request", "reply"].map((kind) => ({ node: 0, what: { kind, call: 0 } }));
-  const crash = (...lost) => ({ node: 1, what: { kind: "crash", lost } });
+  const crash = () => ({ node: 1, what: { kind: "crash", lost: [] } });
   const restart = () => ({ node: 1, what: { kind: "restart" } });
   const after = (events) => ({ events: events.length, trace: { nodes, calls, messages, events } });
 
@@ -61,10 +61,10 @@ test("narration quotes the names from the code, and says what they are", () => {
     [[request, reply], "A client sends the request “Write 1” to n0, which responds with “Written”."],
     [[{ node: 1, what: { kind: "timer", timer: "Retry" } }], "The timer “Retry” fires at n1."],
     [
-      [crash("(the whole machine)"), restart(), crash(), restart()],
+      [{ node: 1, what: { kind: "machine-loss" } }, restart(), crash(), restart()],
       "n1's machine is destroyed, along with its disk. A replacement for n1 starts with an empty disk. n1 crashes. n1 restarts.",
     ],
-    [[{ node: 1, what: { kind: "note", text: "the rebuild ends here" } }], "n1 has rebuilt."],
+    [[{ node: 1, what: { kind: "note", note: "rebuilt" } }], "n1 has rebuilt."],
   ])
     assert.equal(news(after([]), after(events)), expected);
 });

@@ -10,7 +10,7 @@ use course::model::{Course, Exercise};
 use formats::cost_note::CostNote;
 use runner::grading::cancellable::build_with;
 use runner::grading::grader::run_all;
-use runner::grading::{self, Build, Event, Options, ScenarioResult, ScenarioRun};
+use runner::grading::{self, Build, Event, Options, ScenarioResult};
 use runner::processes::block_on;
 use runner::scratch::{Package, Workspace};
 use runner::stub::without_api_path;
@@ -115,7 +115,7 @@ fn first_failure(exercise: &Exercise, suite: &Path, options: &Options) -> Verdic
     let runs = block_on(until_failure).unwrap()?;
     Ok(runs
         .iter()
-        .filter_map(ScenarioRun::cost_note)
+        .filter_map(|run| run.notes.cost.clone())
         .reduce(CostNote::merge))
 }
 

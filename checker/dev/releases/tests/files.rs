@@ -1,5 +1,7 @@
 //! Files that a release wrote, or that were written for it, open whole.
 
+mod earlier_formats;
+
 use std::fs;
 use std::path::Path;
 
@@ -10,11 +12,12 @@ use course::diagnostics::source::Source;
 use course::model::Course;
 use course::quiz::{self, hunt};
 use course::recordings::debrief::Comparison;
+use course::recordings::record::Record;
+use earlier_formats::{parse_embedded, undo_migrations};
 use releases::{RELEASES, fixture, keeps, released, root, today};
 use runner::grading::mistakes;
 use serde::Serialize;
 use serde_json::Value;
-use simulator::record::{Line, RECORD_FORMAT};
 
 /// The ids of released questions whose meaning has changed since. Readers get them as new questions.
 const CHANGED_QUESTIONS: [&str; 5] = [
@@ -30,8 +33,10 @@ fn text(path: &Path) -> String {
 }
 
 fn assert_whole(read: impl Serialize, stored: &Value, name: &str) {
-    let read = serde_json::to_value(read).unwrap();
-    assert!(keeps(&read, stored), "{name} was read as {read}");
+    let (mut read, mut stored) = (serde_json::to_value(read).unwrap(), stored.clone());
+    undo_migrations(&mut read);
+    parse_embedded(&mut stored);
+    assert!(keeps(&read, &stored), "{name} was read as {read}");
 }
 
 fn json(text: &str) -> Value {
@@ -98,15 +103,19 @@ fn plans_and_records_open_whole() {
         let file = fixture(release, "plan.json");
         let plan = course::recordings::plan::read(&file, release).unwrap();
         assert_whole(plan, &json(&text(&file)), release);
-        let record = text(&fixture(release, "record.jsonl"));
-        assert_eq!(
-            json(record.lines().next().unwrap())["format"],
-            RECORD_FORMAT
-        );
-        for line in record.lines() {
-            let read: Line = serde_json::from_str(line).unwrap();
-            assert_whole(read, &json(line), release);
-        }
+
+        let file = fixture(release, "record.jsonl");
+        let lines = Vec::from_iter(text(&file).lines().map(json));
+        let (first, last) = (&lines[0], &lines[lines.len() - 1]);
+        let [token, scenario] = ["token", "scenario"].map(|key| first[key].as_str().unwrap());
+        let mut record = Record::new(file, token.to_owned(), scenario.to_owned());
+        record.read_on().unwrap();
+        record.close();
+
+        assert_eq!(record.flaw, None, "{release}");
+        let finished = record.finished.unwrap();
+        assert_whole(finished.verdict, &last["verdict"], release);
+        assert_whole(finished.effort, &last["effort"], release);
     }
 }
 
@@ -136,13 +145,24 @@ fn traces_mistakes_hunts_and_costs_open_whole() {
             }
             if let Ok(stored) = stored("debrief.json") {
                 let experiments = &exercise.experiments;
-                let read = Comparison::read(&course.root, exercise, &experiments).unwrap();
+                let read = Comparison::read(&course.root, exercise, experiments).unwrap();
                 assert_whole(read, &json(&stored), &exercise.id);
                 opened[3] += 1;
             }
         }
     }
     assert!(!opened.contains(&0), "{opened:?}");
+}
+
+#[test]
+fn a_cycle_that_a_release_had_only_in_words_becomes_a_field() {
+    let name = "book/traces/sharded-transactions/one_shard_transactions_are_serializable--last-writer-wins.json";
+    let stored = releases::show("9b7d623", name);
+
+    let trace = course::recordings::read_trace(&Source::new(name, &stored)).unwrap();
+
+    let names = Vec::from_iter(trace.failure.cycle.iter().map(|edge| &*edge.name));
+    assert_eq!(names, ["T1", "T2"]);
 }
 
 #[test]

@@ -26,8 +26,7 @@ fn values(text: &str) -> Vec<Value> {
 
 /// The paths of all fields, with their types, and with the values that scripts branch on.
 fn fields(value: &Value, path: &str) -> BTreeSet<String> {
-    let is_a_choice =
-        [".format", ".status", ".outcome", ".exit-code"].map(|end| path.ends_with(end));
+    let is_a_choice = [".status", ".outcome", ".exit-code"].map(|end| path.ends_with(end));
     match value {
         Value::Object(object) => object
             .iter()
@@ -79,6 +78,9 @@ fn reports_keep_their_fields_and_commands_their_exit_codes() {
 /// The fields that hold text for people, which may be reworded.
 const WORDING: [&str; 3] = [".output", ".suspect.reason", "report.messages"];
 
+/// The numbers of formats, which rise with a step in the changelog.
+const FORMATS: &str = ".format";
+
 /// The fields that depend on which failing run the search finds, or on where its story starts.
 const SEARCH: [&str; 12] = [
     ".effort",
@@ -119,7 +121,12 @@ fn assert_values(now: &str, release: &str, name: &str) {
     let then = stored(release, name);
     let [now, then] = [now, &then].map(|text| values(&text.replace("why-distribute", "released")));
     let search = SEARCH.iter().filter(|_| name == "broken.json");
-    let unpinned: Vec<&str> = WORDING.iter().chain(search).copied().collect();
+    let unpinned: Vec<&str> = WORDING
+        .iter()
+        .chain(search)
+        .chain([&FORMATS])
+        .copied()
+        .collect();
     let changed = differences(&now[0], &then[0], "report", &unpinned);
     assert!(changed.is_empty(), "{name} of {release}: {changed:#?}");
 

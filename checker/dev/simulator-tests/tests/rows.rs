@@ -144,7 +144,7 @@ fn plan(seed: u64) -> Plan {
     for call in 1..=CALLS {
         let (node, at) = (NODE, time_of(call));
         operations.push(PlannedOperation {
-            client: call as usize,
+            client: Some(call as usize),
             node,
             at,
             request: call.into(),

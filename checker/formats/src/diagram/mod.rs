@@ -8,7 +8,7 @@
 //!
 //! let trace: simulator::trace::Trace = serde_json::from_str(
 //!     r#"{
-//!         "format": 1, "nodes": ["n0", "n1"], "calls": [], "spans": [], "violation": null, "end": 2000,
+//!         "format": 3, "nodes": ["n0", "n1"], "calls": [], "spans": [], "violation": null, "end": 2000,
 //!         "events": [{"at": 0, "node": 0, "what": {"kind": "sync"}, "state": null}],
 //!         "messages": [{"from": 0, "to": 1, "sent": 500, "fate": {"kind": "lost"},
 //!                       "label": "Ping", "contents": "Ping", "copy-of": null, "delayed": null}]
@@ -27,8 +27,7 @@ use crate::event::EventKind;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
 use crate::order::OrderBy;
-#[doc(hidden)]
-pub use crate::selection::{Cited, cited, listed_calls, singled_out};
+use crate::selection::listed_calls;
 use crate::trace::{Fate, Trace, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{Time, chart};
 use moments::{Moment, What, choose, has_ended, moments};
@@ -56,19 +55,36 @@ pub fn draw(trace: &Trace) -> Vec<String> {
 /// Draws `trace` like [`draw`], in rows of at most `width` columns, but never less than [`WIDTH`]. With many nodes, a
 /// larger width leaves more room for labels.
 pub fn draw_within(trace: &Trace, width: usize) -> Vec<String> {
-    draw_rows(trace, width, &[])
+    draw_rows(trace, width, &[]).lines
 }
 
 /// Draws `trace` like [`draw`], with at least one call of each set of indexes in `citations`.
 #[doc(hidden)]
 pub fn draw_with_calls(trace: &Trace, citations: &[BTreeSet<usize>]) -> Vec<String> {
-    draw_rows(trace, WIDTH, citations)
+    draw_rows(trace, WIDTH, citations).lines
 }
 
-fn draw_rows(trace: &Trace, width: usize, citations: &[BTreeSet<usize>]) -> Vec<String> {
+/// The lines of a diagram, a table or a chart.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Diagram {
+    /// All its lines.
+    pub lines: Vec<String>,
+    /// How many of them are rows, in contrast to the header and remarks. A chart has none.
+    pub rows: usize,
+}
+
+impl Diagram {
+    /// Draws `trace` like [`draw`].
+    pub fn of(trace: &Trace) -> Diagram {
+        draw_rows(trace, WIDTH, &[])
+    }
+}
+
+fn draw_rows(trace: &Trace, width: usize, citations: &[BTreeSet<usize>]) -> Diagram {
     if let Some(chart) = &trace.chart {
         let is_broken = trace.violation.is_some();
-        return chart::draw(chart, is_broken, width.max(WIDTH), chart::HEIGHT);
+        let lines = chart::draw(chart, is_broken, width.max(WIDTH), chart::HEIGHT);
+        return Diagram { lines, rows: 0 };
     }
     let moments = moments(trace);
     let mut chosen = choose(trace, &moments, citations);
@@ -115,7 +131,10 @@ fn draw_rows(trace: &Trace, width: usize, citations: &[BTreeSet<usize>]) -> Vec<
         );
         lines.push(format!("{:>TIME$}  {remark}", ""));
     }
-    lines
+    Diagram {
+        lines,
+        rows: chosen.len(),
+    }
 }
 
 /// Returns the indices of the events, and those of the messages, that have a row in [`draw`].
@@ -148,7 +167,7 @@ fn usual<'t>(
     for index in left_out {
         count += 1;
         if let What::Event(EventKind::Deliver { message }, _) = moments[index].what {
-            messages.push(&trace.messages[message]);
+            messages.push(&trace.messages[*message]);
         }
     }
 
@@ -367,9 +386,9 @@ fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
                     row.put_within(column, &format!("◷ {}", crate::label::label(timer)))
                 }
                 // These appear in the rows of the disk.
-                EventKind::Write { .. } | EventKind::Sync => {}
+                EventKind::Write(_) | EventKind::Sync => {}
                 EventKind::Note(note) => row.put_within(column, &format!("● {note}")),
-                EventKind::Crash { lost: [] } => row.put_within(column, "✖ crash"),
+                EventKind::Crash { lost } if lost.is_empty() => row.put_within(column, "✖ crash"),
                 EventKind::Crash { lost } => {
                     row.put_within(column, &format!("✖ crash, losing {}", lost.join(", ")));
                 }

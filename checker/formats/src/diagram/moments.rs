@@ -7,7 +7,7 @@ use crate::analysis::Analysis;
 use crate::event::EventKind;
 use crate::order::OrderBy;
 use crate::selection::{Item, Selection, cited, listed_calls};
-use crate::trace::{Fate, Trace, TraceSpan, TraceSpanKind, is_check};
+use crate::trace::{Fate, Trace, TraceSpan, TraceSpanKind};
 
 /// The usual number of rows. A diagram has more only if the story needs them.
 const ENOUGH: usize = 10;
@@ -33,7 +33,7 @@ pub(super) struct Moment<'a> {
 }
 
 pub(super) enum What<'a> {
-    Event(EventKind<'a>, Option<usize>),
+    Event(&'a EventKind, Option<usize>),
     /// What a node wrote to its disk at one time, and whether it synced the writes.
     Disk {
         node: usize,
@@ -73,19 +73,19 @@ impl Moment<'_> {
 /// Returns everything that could have a row, in order.
 pub(super) fn moments(trace: &Trace) -> Vec<Moment<'_>> {
     // The disk matters only if a crash could lose unsynced writes.
-    let has_crash = trace.events.iter().any(|event| event.kind().takes_down());
+    let has_crash = trace.events.iter().any(|event| event.what.takes_down());
     let mut moments: Vec<Moment<'_>> = Vec::new();
     for (index, event) in trace.events.iter().enumerate() {
-        let what = match (event.kind(), event.node) {
+        let what = match (&event.what, event.node) {
             (EventKind::Start, _) => continue,
             // The end of all faults is worth showing only if there was one.
             (EventKind::Heal, _) if trace.spans.iter().all(|span| span.until != event.at) => {
                 continue;
             }
-            (EventKind::Write { .. } | EventKind::Sync, _) if !has_crash => continue,
-            (EventKind::Write { key, value }, Some(node)) => {
-                let value = value.unwrap_or("removed");
-                let new = format!("{key}={value}");
+            (EventKind::Write(_) | EventKind::Sync, _) if !has_crash => continue,
+            (EventKind::Write(write), Some(node)) => {
+                let value = write.value.as_deref().unwrap_or("removed");
+                let new = format!("{}={value}", write.target());
                 if let Some(Moment {
                     at,
                     what:
@@ -199,7 +199,7 @@ fn most_telling(
 ) -> BTreeSet<usize> {
     let selection = Selection::of(trace, &Analysis::default());
     let mut calls = BTreeSet::from_iter(
-        (0..trace.calls.len()).filter(|call| !is_check(trace.calls[*call].client)),
+        (0..trace.calls.len()).filter(|call| !trace.calls[*call].client.is_check()),
     );
     if calls.is_empty() {
         calls = listed_calls(trace);
@@ -288,7 +288,7 @@ fn add_cited_calls(
         BTreeSet::from_iter(
             (0..moments.len()).filter(|index| match moments[*index].what {
                 What::Event(EventKind::Request { call } | EventKind::Reply { call }, _) => {
-                    call == *cited
+                    call == cited
                 }
                 _ => false,
             }),

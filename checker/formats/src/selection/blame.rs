@@ -3,11 +3,9 @@
 use std::collections::BTreeSet;
 
 use super::cited::cited;
-use crate::assertion::BrokenAssertion;
 use crate::callbacks::Callback;
+use crate::check_message::CheckMessage;
 use crate::event::EventKind;
-use crate::evidence::Evidence;
-use crate::released::CheckMessage;
 use crate::trace::Trace;
 
 /// Where a failure points.
@@ -23,7 +21,7 @@ pub struct Blame {
 impl Blame {
     /// Returns where the failure of a run points.
     pub fn of(trace: &Trace, callbacks: &[Callback<'_>]) -> Blame {
-        if let Some(assertion) = BrokenAssertion::of(trace).filter(|broken| broken.ends_run) {
+        if let Some(assertion) = trace.broken_assertion().filter(|broken| broken.ends_run) {
             let mut nodes = Vec::from_iter(assertion.statements().rev().map(|made| made.node));
             nodes.dedup();
             return Blame {
@@ -47,8 +45,8 @@ impl Blame {
         let violation = trace
             .events
             .iter()
-            .rposition(|event| matches!(event.kind(), EventKind::Violation { .. }));
-        let wrong = match (Evidence::of(trace), violation) {
+            .rposition(|event| matches!(event.what, EventKind::Violation { .. }));
+        let wrong = match (trace.evidence(), violation) {
             (Some(evidence), _) => evidence.event(trace).and_then(holding),
             (None, None) => None,
             (None, Some(event)) => {
@@ -69,7 +67,7 @@ impl Blame {
                     .filter(|last| {
                         let last = &callbacks[*last];
                         // A periodic timer can fire at the very moment at which time runs out.
-                        let what = |it: &Callback<'_>| trace.events[it.event].kind();
+                        let what = |it: &Callback<'_>| &trace.events[it.event].what;
                         let is_periodic = last
                             .source
                             .is_some_and(|it| what(&callbacks[it]) == what(last));

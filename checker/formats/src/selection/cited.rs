@@ -4,9 +4,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::check_message::CheckMessage;
 use crate::event::EventKind;
-use crate::evidence::Evidence;
-use crate::released::CheckMessage;
 use crate::trace::{Trace, TraceCall};
 
 /// If only the check makes calls, a story lists this many of them.
@@ -46,7 +45,7 @@ pub fn listed_calls(trace: &Trace) -> BTreeSet<usize> {
 /// Returns the one call that the broken promise quotes, if it is part of a crowd.
 pub fn singled_out(trace: &Trace) -> Option<usize> {
     let calls = &trace.calls;
-    let call = match Evidence::of(trace) {
+    let call = match trace.evidence() {
         Some(evidence) => *evidence.calls.first()?,
         None => CheckMessage::of(trace).only_quoted_call()?,
     };
@@ -101,12 +100,12 @@ impl Wrong {
 fn wrong_answer(trace: &Trace) -> Wrong {
     let replies = || {
         let events = trace.events.iter().enumerate().rev();
-        events.filter_map(|(index, event)| match event.kind() {
+        events.filter_map(|(index, event)| match event.what {
             EventKind::Reply { call } => Some((index, &trace.calls[call])),
             _ => None,
         })
     };
-    if let Some(event) = Evidence::of(trace).and_then(|it| it.event(trace)) {
+    if let Some(event) = trace.evidence().and_then(|it| it.event(trace)) {
         return Wrong::Marked(event);
     }
     if let Some(event) = CheckMessage::of(trace).marked_answer() {
@@ -122,16 +121,16 @@ fn wrong_answer(trace: &Trace) -> Wrong {
 
 /// Returns the nodes that the text of the broken promise names.
 fn named_nodes(trace: &Trace) -> Vec<usize> {
-    if let Some(evidence) = Evidence::of(trace).filter(|it| !it.nodes.is_empty()) {
-        return evidence.nodes;
+    if let Some(evidence) = trace.evidence().filter(|it| !it.nodes.is_empty()) {
+        return evidence.nodes.clone();
     }
     CheckMessage::of(trace).nodes()
 }
 
 /// Returns the calls that the text of the broken promise lists, and the call that got the wrong answer.
 fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
-    if let Some(evidence) = Evidence::of(trace) {
-        return evidence.calls.into_iter().collect();
+    if let Some(evidence) = trace.evidence() {
+        return evidence.calls.iter().copied().collect();
     }
     let message = CheckMessage::of(trace);
     let calls = trace.calls.iter().enumerate();
@@ -143,7 +142,7 @@ fn named_calls(trace: &Trace, wrong: Option<usize>) -> BTreeSet<usize> {
 }
 
 fn answered_call(trace: &Trace, event: usize) -> Option<usize> {
-    match trace.events[event].kind() {
+    match trace.events[event].what {
         EventKind::Reply { call } => Some(call),
         _ => None,
     }

@@ -29,9 +29,9 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
         let mut circumstances = Vec::new();
         let mut note = |is: bool, words| circumstances.extend(is.then(|| word(words)));
         note(restarts[node] > 0, "after a restart");
-        let (verb, input) = match event.kind() {
+        let (verb, input) = match &event.what {
             EventKind::Deliver { message } => {
-                let message = &trace.messages[message];
+                let message = &trace.messages[*message];
                 let link = join(&[message.from as u64, node as u64]);
                 note(message.delayed.is_some(), "late");
                 note(
@@ -59,11 +59,11 @@ pub fn features(trace: &Trace, callbacks: &[Callback<'_>]) -> Vec<Vec<u64>> {
                 ("message", &*message.contents)
             }
             EventKind::Request { call } => {
-                let request = &*trace.calls[call].request;
+                let request = &*trace.calls[*call].request;
                 note(known.insert(word(request), number).is_some(), "again");
                 ("call", request)
             }
-            EventKind::Timer { timer } => ("timer", timer),
+            EventKind::Timer { timer } => ("timer", timer.as_str()),
             EventKind::Disconnect { .. } => ("disconnect", ""),
             EventKind::Restart => {
                 restarts[node] = number;

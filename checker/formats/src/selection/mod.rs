@@ -92,7 +92,7 @@ fn evidence(
             .iter()
             .any(|call| blame.calls.contains(call))
     });
-    let requests = all().filter(|it| matches!(trace.events[callbacks[*it].event].kind(), EventKind::Request { call } if blame.calls.contains(&call) && trace.calls[call].answered.is_none()));
+    let requests = all().filter(|it| matches!(trace.events[callbacks[*it].event].what, EventKind::Request { call } if blame.calls.contains(&call) && trace.calls[call].answered.is_none()));
     let requests = Vec::from_iter(requests);
     let arrivals = requests.iter().filter_map(|request| {
         callbacks
@@ -149,7 +149,7 @@ fn faults(
         let restart = callbacks.iter().position(|it| {
             let event = &trace.events[it.event];
             event.at == span.until
-                && event.kind() == EventKind::Restart
+                && event.what == EventKind::Restart
                 && span.what == TraceSpanKind::Down { node: it.node }
                 && it.event <= end
         });

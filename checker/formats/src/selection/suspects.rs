@@ -7,7 +7,7 @@ use super::features::GOES_DOWN;
 use crate::analysis::Analysis;
 use crate::callbacks::Callback;
 use crate::event::EventKind;
-use crate::trace::{Fate, Trace, is_check};
+use crate::trace::{Fate, Trace};
 
 /// What is left of a callback's closeness to the failure after one more message, timer or change.
 const DECAY: f64 = 0.85;
@@ -60,7 +60,7 @@ pub fn rank(
             callback.is_write_lost,
             callback.has_note,
         ];
-        let score = match trace.events[callback.event].kind() {
+        let score = match trace.events[callback.event].what {
             // Under load, the rows follow one call.
             _ if analysis.failed_call.is_some() && onward[number] == 0.0 => continue,
             EventKind::Start if is_quiet && trace.events[callback.event].timers.is_empty() => {
@@ -70,7 +70,7 @@ pub fn rank(
             // The check only looks at the node.
             EventKind::Request { call }
                 if is_quiet
-                    && is_check(trace.calls[call].client)
+                    && trace.calls[call].client.is_check()
                     && !callback.answered.is_empty() =>
             {
                 continue;
@@ -103,7 +103,7 @@ pub fn rank(
 
 /// Whether a fault hit the callback's input, a message that it sent, or what it wrote.
 pub fn is_hit(trace: &Trace, callback: &Callback<'_>) -> bool {
-    matches!(trace.events[callback.event].kind(), EventKind::Deliver { message } if trace.messages[message].delayed.is_some())
+    matches!(trace.events[callback.event].what, EventKind::Deliver { message } if trace.messages[message].delayed.is_some())
         || callback
             .sent
             .iter()
@@ -115,7 +115,7 @@ pub fn is_hit(trace: &Trace, callback: &Callback<'_>) -> bool {
 fn closeness(trace: &Trace, callbacks: &[Callback<'_>], blame: &Blame) -> [Vec<f64>; 2] {
     let (mut toward, mut onward) = (vec![0.0_f64; callbacks.len()], Vec::new());
     for callback in callbacks {
-        onward.push(match trace.events[callback.event].kind() {
+        onward.push(match trace.events[callback.event].what {
             EventKind::Request { call } if blame.calls.contains(&call) => 1.0,
             _ => callback.source.map_or(0.0, |source| onward[source] * DECAY),
         });

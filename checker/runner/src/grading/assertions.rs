@@ -45,7 +45,7 @@ pub(super) async fn explain(
         let scenario = scenarios
             .iter()
             .find(|known| known.test == run.result.test)?;
-        Some((scenario, run.assertion_note()?))
+        Some((scenario, run.notes.assertion.clone()?))
     }));
     notes.order_by_key(|(_, note)| note.events);
 

@@ -11,5 +11,9 @@ pub fn is_story(result: &ScenarioResult) -> bool {
 
 /// The assertion that the run of a result broke.
 pub fn broken_in(result: &ScenarioResult) -> Option<BrokenAssertion> {
-    BrokenAssertion::of(story(&result.outcome)?.trace.as_ref()?)
+    story(&result.outcome)?
+        .trace
+        .as_ref()?
+        .broken_assertion()
+        .cloned()
 }

@@ -2,8 +2,10 @@
 
 use std::process::ExitStatus;
 
+use formats::record::Invocation;
+
 use super::attempt::Attempt;
-use super::outcome::{Crash, Stuck};
+use super::outcome::Crash;
 
 /// How many of the last lines of output to show.
 const TAIL_LINES: usize = 8;
@@ -54,7 +56,7 @@ pub enum Cause {
 
 impl Cause {
     /// The crash, with the callback that was running. `memory` is the memory limit in bytes.
-    pub fn at(self, at: Option<Stuck>, memory: u64) -> Crash {
+    pub fn at(self, at: Option<Invocation>, memory: u64) -> Crash {
         match self {
             Cause::StackOverflow => Crash::StackOverflow(at),
             Cause::OutOfMemory => Crash::OutOfMemory { limit: memory, at },

@@ -15,7 +15,7 @@ pub fn uses_connections(root: &Path, exercise: &Exercise) -> bool {
 }
 
 pub(super) fn remember(root: &Path, exercise: &Exercise, runs: &[ScenarioRun]) {
-    if runs.iter().any(|run| run.notes().uses_connections) {
+    if runs.iter().any(|run| run.notes.uses_connections) {
         let (entry, key) = entry(root, exercise);
         entry.write(&key, "");
     }

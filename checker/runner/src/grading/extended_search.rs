@@ -148,7 +148,7 @@ impl Search<'_> {
         self.wait_until(&is_next).await;
 
         // A hang or a crash leaves no record, and nothing to shrink.
-        if self.call.options.shrinks && !shrinks && !run.record.is_empty() {
+        if self.call.options.shrinks && !shrinks && run.is_recorded {
             let shrunk = self.run_part(number, true).await;
             // Code that is not deterministic gets no second chance.
             if !shrunk.has_passed() {

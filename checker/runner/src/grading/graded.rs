@@ -84,7 +84,7 @@ impl CostNotes {
     pub(super) fn of_runs(runs: &[ScenarioRun]) -> CostNotes {
         let noted = runs
             .iter()
-            .filter_map(|run| Some((run.result.test.clone(), run.cost_note()?)));
+            .filter_map(|run| Some((run.result.test.clone(), run.notes.cost.clone()?)));
         CostNotes {
             by_test: noted.collect(),
         }

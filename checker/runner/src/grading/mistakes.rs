@@ -7,9 +7,9 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use formats::evidence::Evidence;
 use formats::plan::Fault;
 use formats::record::Story;
+use formats::trace::Trace;
 use formats::{Chart, Family, Time};
 use serde::{Deserialize, Serialize};
 
@@ -264,7 +264,7 @@ pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResul
                 let kind = story
                     .trace
                     .as_ref()
-                    .and_then(Evidence::of)
+                    .and_then(Trace::evidence)
                     .map(|it| it.kind);
                 by_promise
                     .iter()
@@ -529,20 +529,22 @@ mod tests {
     fn a_hint_follows_the_promise_and_the_kind_unless_the_mistake_is_known() {
         use formats::evidence::FailureKind::{MissedDeadline, WrongAnswer};
         let folder = tempfile::tempdir().unwrap();
-        let exercise = Exercise {
-            folder: folder.path().into(),
-            ..exercise()
-        };
         let manifest =
             include_str!("../../../tests/fixtures/course/exercises/basics/doubling/exercise.toml");
         let tables = "[[failure]]\nfaults = ['crash']\nhint = 'Synced?'\n\
             [[failure]]\nkinds = ['missed-deadline']\nfaults = ['crash', 'duplication']\nhint = 'Late?'\n\
             [[failure]]\npromises = ['safe']\nhint = 'Safe?'";
-        fs::write(
-            folder.path().join("exercise.toml"),
-            format!("{manifest}\n{tables}"),
-        )
-        .unwrap();
+        let source = course::diagnostics::source::Source::new(
+            "exercise.toml",
+            &format!("{manifest}\n{tables}"),
+        );
+        let exercise = Exercise {
+            folder: folder.path().into(),
+            failure_hints: course::manifest::exercise::parse(&source)
+                .unwrap()
+                .failure_hints,
+            ..exercise()
+        };
         let recorded: serde_json::Value = serde_json::from_str(include_str!(
             "../../../tests/fixtures/traces/duplicate.json"
         ))
@@ -550,7 +552,8 @@ mod tests {
         let graded = |promise: &str, kind| {
             let mut story = Story::deserialize(&recorded["story"]).unwrap();
             story.promise = promise.to_owned();
-            Evidence::new(kind, vec![0], vec![0]).store(story.trace.as_mut().unwrap());
+            let evidence = formats::evidence::Evidence::new(kind, vec![0], vec![0]);
+            story.trace.as_mut().unwrap().failure.evidence = Some(evidence);
             let mut results = [ScenarioResult::new(
                 &exercise.scenarios[1],
                 Outcome::Broken(Box::new(story)),

@@ -29,7 +29,6 @@ mod own_test;
 mod part_results;
 mod prints;
 mod ranking;
-mod record_notes;
 mod reuse;
 mod sample;
 mod scan;

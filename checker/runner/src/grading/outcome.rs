@@ -3,8 +3,7 @@
 use std::path::PathBuf;
 
 use course::model::Scenario;
-pub use course::recordings::record::Stuck;
-use formats::record::{Difference, Effort, Place, Story};
+use formats::record::{Difference, Effort, Invocation, Place, Story};
 
 /// The result of one scenario.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,7 +55,7 @@ pub enum Outcome {
     /// Two runs of the same plan differed.
     NotDeterministic(Difference),
     /// A callback was still running at the time limit.
-    NeverReturns(Stuck),
+    NeverReturns(Invocation),
     /// Messages or timers multiplied without end.
     Storm(Box<Story>),
     /// The learner's code panicked or crashed the process.
@@ -71,6 +70,11 @@ pub enum Outcome {
         /// The reason, in words.
         reason: String,
     },
+    /// The saved plan does not fit its scenario.
+    UnfitPlan {
+        /// Why.
+        reason: String,
+    },
 }
 
 /// How the learner's code crashed.
@@ -79,27 +83,27 @@ pub enum Crash {
     /// It panicked; the run was shrunk.
     Panicked(Box<Story>),
     /// The stack overflowed.
-    StackOverflow(Option<Stuck>),
+    StackOverflow(Option<Invocation>),
     /// It tried to allocate more memory than the limit.
     OutOfMemory {
         /// The limit, in bytes.
         limit: u64,
         /// The callback that was running, if known.
-        at: Option<Stuck>,
+        at: Option<Invocation>,
     },
     /// It ended the process.
     Exited {
         /// The exit code.
         code: i32,
         /// The callback that was running, if known.
-        at: Option<Stuck>,
+        at: Option<Invocation>,
     },
     /// The system killed it because of its own actions.
     Killed {
         /// The signal, or the system's equivalent.
         by: String,
         /// The callback that was running, if known.
-        at: Option<Stuck>,
+        at: Option<Invocation>,
     },
 }
 
@@ -115,7 +119,7 @@ impl Outcome {
             Outcome::Storm(_) => Kind::Storm,
             Outcome::Crashed(_) => Kind::Crashed,
             Outcome::NoVerdict { .. } => Kind::NoVerdict,
-            Outcome::CourseFault { .. } => Kind::CourseFault,
+            Outcome::CourseFault { .. } | Outcome::UnfitPlan { .. } => Kind::CourseFault,
         }
     }
 }

@@ -165,7 +165,9 @@ impl OwnTest {
     pub fn expect_verdict(&self, graded: &Graded) -> Result<()> {
         if let Graded::Ran { results, .. } = graded
             && let [result] = &results[..]
-            && let Outcome::NoVerdict { reason } | Outcome::CourseFault { reason } = &result.outcome
+            && let Outcome::NoVerdict { reason }
+            | Outcome::CourseFault { reason }
+            | Outcome::UnfitPlan { reason } = &result.outcome
         {
             let OwnTest { package, path, .. } = self;
             return Err(Error::Usage(format!(

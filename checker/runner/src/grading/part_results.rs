@@ -2,9 +2,7 @@
 
 use formats::cost_note::CostNote;
 use formats::extended_search::SearchNote;
-use formats::notes::Notes;
-use formats::record::{Effort, Run};
-use formats::released::record_text::renumber_run;
+use formats::record::{Effort, Notes, Run};
 
 use super::outcome::{Crash, Outcome};
 use super::scenario::ScenarioRun;
@@ -18,7 +16,7 @@ pub fn add_part(total: &mut ScenarioRun, part: ScenarioRun) {
     *total = part;
     total.result.effort = sum(&earlier, &total.result.effort);
     renumber_outcome(&mut total.result.outcome, &earlier);
-    total.rewrite_record(&notes);
+    total.notes = notes;
 }
 
 /// The sums saturate, because a submission's record is not trusted.
@@ -36,7 +34,7 @@ fn sum(earlier: &Effort, part: &Effort) -> Effort {
 }
 
 fn combined_notes(earlier: &ScenarioRun, part: &ScenarioRun) -> Notes {
-    let (before, mut notes) = (earlier.notes(), part.notes());
+    let (before, mut notes) = (earlier.notes.clone(), part.notes.clone());
     let assertions = before.assertion.into_iter().chain(notes.assertion);
     notes.assertion = assertions.min_by_key(|note| note.events);
 
@@ -49,10 +47,13 @@ fn combined_notes(earlier: &ScenarioRun, part: &ScenarioRun) -> Notes {
 }
 
 fn search_note(earlier: &ScenarioRun, part: &ScenarioRun) -> SearchNote {
-    let mut note = earlier.search_note().unwrap_or_default();
+    let mut note = earlier.notes.search.clone().unwrap_or_default();
     note.parts = earlier.parts_left().saturating_sub(1);
-    if let Some(of_part) = part.search_note() {
-        note.unused.retain(|name| of_part.unused.contains(name));
+    if let Some(of_part) = &part.notes.search {
+        note.unused_sizes
+            .retain(|size| of_part.unused_sizes.contains(size));
+        note.unused_faults
+            .retain(|name| of_part.unused_faults.contains(name));
     }
     note
 }
@@ -62,7 +63,7 @@ fn renumber_outcome(outcome: &mut Outcome, earlier: &Effort) {
         Outcome::Broken(story)
         | Outcome::Storm(story)
         | Outcome::Crashed(Crash::Panicked(story)) => renumber(&mut story.run, earlier),
-        Outcome::NotDeterministic(difference) => renumber_run(&mut difference.run, earlier),
+        Outcome::NotDeterministic(difference) => renumber(&mut difference.run, earlier),
         Outcome::NeverReturns(stuck)
         | Outcome::Crashed(
             Crash::StackOverflow(Some(stuck))
@@ -75,7 +76,11 @@ fn renumber_outcome(outcome: &mut Outcome, earlier: &Effort) {
             | Crash::Killed {
                 at: Some(stuck), ..
             },
-        ) => renumber_run(&mut stuck.run, earlier),
+        ) => {
+            if let Some(run) = &mut stuck.run {
+                renumber(run, earlier);
+            }
+        }
         _ => {}
     }
 }
@@ -83,7 +88,9 @@ fn renumber_outcome(outcome: &mut Outcome, earlier: &Effort) {
 /// A part counts its runs from one.
 fn renumber(run: &mut Run, earlier: &Effort) {
     match run {
-        Run::Schedule { schedule } => *schedule = schedule.saturating_add(earlier.schedules),
+        Run::Schedule { schedule: number } | Run::Trial { trial: number } => {
+            *number = number.saturating_add(earlier.schedules);
+        }
         Run::Detour { detour } => *detour = detour.saturating_add(earlier.detours),
         _ => {}
     }

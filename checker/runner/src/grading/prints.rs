@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use formats::event::{EventKind, Note};
 use formats::record::{MARK, Story, signature};
-use formats::trace::{Trace, TraceEvent};
+use formats::trace::{EventKind, Note, Trace, TraceEvent};
 
 use story::escape::visible;
 
@@ -118,7 +117,7 @@ pub fn add(story: &mut Story, outputs: &[Prints]) {
             let lines = lines.remove(&None).unwrap_or_default();
             let last = &lines[lines.len().saturating_sub(LINES)..];
             story.diagram.extend(last.iter().map(|line| {
-                formats::label::shorten(&format!("● {}", Note::Printed(&visible(line))), 78)
+                formats::label::shorten(&format!("● {}", Note::Printed(visible(line))), 78)
             }));
         }
     }
@@ -165,11 +164,9 @@ fn insert(trace: &mut Trace, lines: &BTreeMap<Option<usize>, Vec<String>>) {
         let (at, node) = (event.at, event.node);
         trace.events.push(event);
         trace.events.extend(
-            lines
-                .get(&Some(index))
-                .into_iter()
-                .flatten()
-                .map(|text| TraceEvent::new(at, node, EventKind::Note(Note::Printed(text)))),
+            lines.get(&Some(index)).into_iter().flatten().map(|text| {
+                TraceEvent::new(at, node, EventKind::Note(Note::Printed(text.clone())))
+            }),
         );
     }
     let causes = trace

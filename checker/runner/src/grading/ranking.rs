@@ -4,7 +4,6 @@ use course::model::{Exercise, Scenario};
 use formats::Family;
 use formats::order::OrderBy;
 use formats::record::{Run, Story};
-use formats::released::record_text::diagram_rows;
 use formats::trace::Fate;
 
 use super::mistakes::faults;
@@ -117,15 +116,9 @@ fn rank(outcome: &Outcome) -> (u8, [usize; 5]) {
     (group, size)
 }
 
-/// The numbers of faults, operations and rows in a story. The header of its diagram and the remarks and prints below are not rows,
-/// and neither are the lines of a chart.
+/// The numbers of faults, operations and rows in a story.
 pub fn story_size(story: &Story) -> [usize; 3] {
-    let rows = if story.chart().is_some() {
-        0
-    } else {
-        diagram_rows(story)
-    };
-    [story.faults.len(), story.operations.len(), rows]
+    [story.faults.len(), story.operations.len(), story.rows]
 }
 
 #[cfg(test)]
@@ -136,13 +129,14 @@ pub(super) mod tests {
 
     /// The failure of a script with this many faults and calls. It lists only a few of its calls.
     pub fn scripted(test: &str, faults: usize, calls: usize) -> ScenarioResult {
-        let call = json!({ "client": 0, "node": 0, "called": 0, "request": "Read" });
+        let call = json!({ "client": { "planned": 0 }, "node": 0, "called": 0, "request": "Read" });
         let story = json!({
             "promise": "", "broken": "", "run": { "by": "script" }, "faults": vec![""; faults],
             "operations": vec![""; calls.min(6)], "operation-noun": "", "diagram": [],
-            "plan": { "format": 1, "scenario": test, "random": 0, "operations": [], "faults": [] },
+            "fault-count": faults, "rows": 0,
+            "plan": { "format": 2, "scenario": test, "random": 0, "operations": [], "faults": [] },
             "trace": {
-                "format": 2, "nodes": ["n0"], "events": [], "calls": vec![call; calls], "end": 1,
+                "format": 3, "nodes": ["n0"], "events": [], "calls": vec![call; calls], "end": 1,
                 "spans": [], "messages": [],
             },
         });

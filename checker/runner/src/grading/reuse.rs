@@ -71,7 +71,10 @@ impl VerdictCache {
         for scenario in scenarios {
             let line = lines.next()?;
             let Ok(Line::Finished {
-                verdict, effort, ..
+                verdict,
+                effort,
+                notes,
+                ..
             }) = serde_json::from_str(line)
             else {
                 return None;
@@ -85,7 +88,8 @@ impl VerdictCache {
             };
             runs.push(ScenarioRun {
                 result: ScenarioResult::new(scenario, outcome, effort),
-                record: line.into(),
+                notes: *notes,
+                is_recorded: true,
             });
         }
 
@@ -121,11 +125,20 @@ fn entry(root: &Path, exercise: &Exercise) -> Entry {
 fn text_of(verdicts: &Verdicts) -> Option<String> {
     let mut lines = Vec::new();
     for run in &verdicts.runs {
-        if !run.has_passed() && story(&run.result.outcome).is_none() {
-            return None;
-        }
-        // The suite's own line lacks what the run printed.
-        lines.push(run.last_line(&run.notes())?);
+        let verdict = match run.result.outcome.clone() {
+            Outcome::Passed => Verdict::Passed,
+            Outcome::Broken(story) => Verdict::Broken(*story),
+            Outcome::Storm(story) => Verdict::Storm(*story),
+            Outcome::Crashed(Crash::Panicked(story)) => Verdict::Crashed(*story),
+            _ => return None,
+        };
+        let line = Line::Finished {
+            token: String::new(),
+            verdict: Box::new(verdict),
+            effort: run.result.effort,
+            notes: Box::new(run.notes.clone()),
+        };
+        lines.push(formats::json::write_line(&line).ok()?);
     }
 
     if let Some(assertion) = &verdicts.assertion {

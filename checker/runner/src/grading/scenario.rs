@@ -4,10 +4,8 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use formats::assertion::AssertionNote;
-use formats::cost_note::CostNote;
-use formats::extended_search::{MOST_PARTS, SearchNote};
-use formats::record::{Effort, Verdict};
+use formats::extended_search::MOST_PARTS;
+use formats::record::{Effort, Invocation, Notes, Verdict};
 use tokio::sync::Semaphore;
 
 use super::attempt::{Attempt, Call, End, JobPermit, Mode, Sign, attempt};
@@ -21,36 +19,22 @@ use crate::processes::join_all;
 use course::model::Scenario;
 use course::recordings::record::Finished;
 
-/// The result of one scenario, and the bytes it was read from.
+/// The result of one scenario, with what its suite has reported beside it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScenarioRun {
     /// The result.
     pub result: ScenarioResult,
-    /// The last line of the record without its token; empty if there was no verdict. The same code and options always give
-    /// the same bytes. After an extended search, the line sums up the records of all processes.
-    pub record: Vec<u8>,
+    /// The notes of the suite. After an extended search, they sum up those of all processes.
+    pub notes: Notes,
+    /// Whether the suite has recorded the result. Otherwise, the checker has concluded it.
+    pub is_recorded: bool,
 }
 
 impl ScenarioRun {
-    /// The note on a pass that was expensive or cut short.
-    pub fn cost_note(&self) -> Option<CostNote> {
-        self.notes().cost
-    }
-
-    /// The note on what the pass of a standard scenario has not tried.
-    pub fn search_note(&self) -> Option<SearchNote> {
-        self.notes().search
-    }
-
-    /// The run that broke an assertion of the nodes soonest.
-    pub fn assertion_note(&self) -> Option<AssertionNote> {
-        self.notes().assertion
-    }
-
     /// How many parts of its extended search this pass still lacks.
     pub fn parts_left(&self) -> u64 {
-        self.search_note()
-            .map_or(0, |note| note.parts.min(MOST_PARTS))
+        let search = self.notes.search.as_ref();
+        search.map_or(0, |note| note.parts.min(MOST_PARTS))
     }
 
     /// Whether every run so far has passed.
@@ -120,7 +104,8 @@ pub async fn run(
     };
     ScenarioRun {
         result: ScenarioResult::new(scenario, conclusion.outcome, conclusion.effort),
-        record: conclusion.bytes,
+        is_recorded: conclusion.notes.is_some(),
+        notes: conclusion.notes.unwrap_or_default(),
     }
 }
 
@@ -145,7 +130,8 @@ async fn journaled(
 struct Conclusion {
     outcome: Outcome,
     effort: Effort,
-    bytes: Vec<u8>,
+    /// `None` unless the suite has recorded the outcome.
+    notes: Option<Notes>,
 }
 
 impl Conclusion {
@@ -153,7 +139,7 @@ impl Conclusion {
         Conclusion {
             outcome,
             effort: Effort::default(),
-            bytes: Vec::new(),
+            notes: None,
         }
     }
 
@@ -168,7 +154,7 @@ fn recorded_verdict(call: Call<'_>, attempt: &Attempt) -> Option<Conclusion> {
         (None, Some(finished)) => Some(Conclusion {
             outcome: outcome(call, finished, &attempt.prints),
             effort: finished.effort,
-            bytes: finished.bytes.clone(),
+            notes: Some(finished.notes.clone()),
         }),
         _ => None,
     }
@@ -192,6 +178,7 @@ fn outcome(call: Call<'_>, finished: &Finished, prints: &[Prints]) -> Outcome {
         }
         Verdict::NotDeterministic(difference) => Outcome::NotDeterministic(difference),
         Verdict::SuiteFault(reason) => Outcome::CourseFault { reason },
+        Verdict::UnfitPlan(reason) => Outcome::UnfitPlan { reason },
     }
 }
 
@@ -263,7 +250,7 @@ fn killed_from_outside(by: &str) -> String {
     )
 }
 
-fn crash_at(call: Call<'_>, cause: Cause, at: Option<super::outcome::Stuck>) -> Conclusion {
+fn crash_at(call: Call<'_>, cause: Cause, at: Option<Invocation>) -> Conclusion {
     Conclusion::outcome(Outcome::Crashed(cause.at(at, call.options.memory)))
 }
 

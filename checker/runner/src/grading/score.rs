@@ -3,7 +3,7 @@
 use course::exit::Exit;
 
 use super::graded::Graded;
-use super::outcome::{Outcome, ScenarioResult};
+use super::outcome::{Kind, Outcome, ScenarioResult};
 
 /// The points earned and the points possible.
 pub fn points(results: &[ScenarioResult]) -> (u32, u32) {
@@ -34,7 +34,7 @@ pub fn exit(graded: &Graded) -> Exit {
     };
     let any =
         |predicate: fn(&Outcome) -> bool| results.iter().any(|result| predicate(&result.outcome));
-    if any(|outcome| matches!(outcome, Outcome::CourseFault { .. })) {
+    if any(|outcome| outcome.kind() == Kind::CourseFault) {
         Exit::CourseBroken
     } else if any(|outcome| !matches!(outcome, Outcome::Passed | Outcome::NoVerdict { .. })) {
         Exit::Broken

@@ -1,7 +1,7 @@
 //! Groups failures by what was observed. One mistake often fails many scenarios in the same way.
 
 use course::model::{self, Exercise};
-use formats::evidence::{Evidence, FailureKind};
+use formats::evidence::FailureKind;
 use formats::record::Story;
 
 use super::outcome::{Kind, Outcome, ScenarioResult, story};
@@ -60,7 +60,7 @@ fn is_task(exercise: &Exercise, story: &Story) -> bool {
 
 fn of_call(story: &Story) -> Option<Symptom<'_>> {
     let trace = story.trace.as_ref()?;
-    let evidence = Evidence::of(trace)?;
+    let evidence = trace.evidence()?;
     let call = &trace.calls[*evidence.calls.first()?];
     let variant = match evidence.kind {
         FailureKind::WrongAnswer => call

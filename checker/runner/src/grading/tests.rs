@@ -10,9 +10,9 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use formats::record::{Effort, Place, Run};
+use formats::record::{Effort, Invocation, Place, Run};
 
-use super::outcome::{Crash, Outcome, Stuck};
+use super::outcome::{Crash, Outcome};
 use super::scenario::ScenarioRun;
 use super::{Event, Options, run_recorded};
 use course::model::{Grading, Scenario};
@@ -97,14 +97,14 @@ fn outcome_of_silence(test: &str) -> Outcome {
     run_one(test, &impatient()).result.outcome
 }
 
-fn stuck() -> Stuck {
+fn stuck() -> Invocation {
     let owned = str::to_owned;
-    Stuck {
-        node: owned("n1"),
+    Invocation {
+        node: Some(owned("n1")),
         callback: owned("on_message"),
         with: owned("Put { x: 1 }"),
-        at: owned("40 ms"),
-        run: owned("seed 17"),
+        at: Some(owned("40 ms")),
+        run: Some(Run::Seed { seed: 17, of: 500 }),
     }
 }
 
@@ -171,10 +171,10 @@ fn a_verdict_counts_even_if_the_process_does_not_end() {
 }
 
 #[test]
-fn two_runs_leave_the_same_bytes() {
+fn two_runs_have_the_same_result() {
     let (first, second) = (run_one("breaks", &options()), run_one("breaks", &options()));
-    assert!(!first.record.is_empty());
-    assert_eq!(first.record, second.record);
+    assert!(first.is_recorded);
+    assert_eq!(first, second);
 }
 
 #[test]
@@ -322,7 +322,7 @@ fn a_record_that_is_not_whole_gives_no_verdict() {
         ),
         (
             "has_another_format",
-            "its record has format 2, but this checker reads format 1: both must come from the same checkout",
+            "its record has format 3, but this checker reads format 2: both must come from the same checkout",
         ),
     ] {
         assert_no_verdict(test, &format!("the suite ended without a verdict: {flaw}"));

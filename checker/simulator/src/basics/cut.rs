@@ -1,6 +1,5 @@
 //! Cuts texts that the code under test can make as long as it likes.
 
-use formats::released::mark_as_unsafe;
 use formats::trace_limits;
 
 use super::safety;
@@ -27,13 +26,12 @@ pub(crate) fn verdict(mut verdict: Verdict) -> Verdict {
                 if !trace_limits::fits(trace) {
                     trace_limits::strip(trace);
                 }
-                if safety::is_broken_by(&story.broken) {
-                    mark_as_unsafe(trace);
-                }
+                trace.failure.breaks_safety = safety::is_broken_by(&story.broken);
             }
             let lists = [&mut story.faults, &mut story.operations, &mut story.diagram];
             lists
                 .into_iter()
+                .chain(&mut story.folded_faults)
                 .flatten()
                 .chain([&mut story.broken])
                 .collect()
@@ -42,7 +40,7 @@ pub(crate) fn verdict(mut verdict: Verdict) -> Verdict {
         Verdict::NotDeterministic(difference) => {
             vec![&mut difference.first, &mut difference.second]
         }
-        Verdict::SuiteFault(reason) => vec![reason],
+        Verdict::SuiteFault(reason) | Verdict::UnfitPlan(reason) => vec![reason],
     };
     for long in texts {
         *long = text(long);

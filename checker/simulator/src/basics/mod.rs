@@ -2,6 +2,7 @@
 
 #[cfg(feature = "allocator")]
 mod allocator;
+pub(crate) mod aside;
 pub(crate) mod blame;
 pub(crate) mod call_sites;
 pub(crate) mod cut;

@@ -30,7 +30,7 @@ pub(crate) fn analyze(experiment: &dyn Experiment, order: &Order) -> Analysis {
                 ..Watch::default()
             });
             analysis.failed_call = outcome.trace.as_mut().and_then(|trace| {
-                evidence.store(trace);
+                trace.failure.evidence = Some(evidence);
                 formats::json::write_trace(trace).ok()
             });
         }
@@ -83,8 +83,10 @@ fn failed_call(outcome: &Outcome) -> Option<(Evidence, (u64, u64))> {
             call.answered.unwrap_or(trace.end).as_micros(),
         )
     };
-    let evidence = Evidence::of(trace)
+    let evidence = trace
+        .evidence()
         .filter(|it| !it.calls.is_empty())
+        .cloned()
         .or_else(|| {
             let is_judged = |call: &usize| {
                 chart

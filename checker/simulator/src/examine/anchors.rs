@@ -7,7 +7,7 @@
 //! This works for up to 16 faults. A call stays if removing it changes when those messages are
 //! sent.
 
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::world::{Position, Target, TargetKey};
 
 /// The targets of a run's faults, from which those of a smaller run are found.

@@ -44,7 +44,7 @@ pub(super) fn stopping_at(breakpoint: &str, stop: impl Fn() + 'static) -> Option
                 seen.set(seen.get() + u64::from(is_match));
                 is_inside.set(is_match && seen.get() == count);
             }
-            Announcement::Left => {}
+            Announcement::EnteringFunction { .. } | Announcement::Left => {}
         }
         if is_inside.get() {
             stop();

@@ -2,7 +2,7 @@
 //! have kept their promise, and shown with a run that exceeds it.
 
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Settings};
-use super::run::Run;
+use crate::record::Run;
 use crate::world::{Kinds, Spent};
 
 /// The promise of a budget.

@@ -6,7 +6,7 @@ use formats::order::OrderBy;
 
 use super::experiment::{FaultChoice, Input, Outcome, Watch};
 use super::inquiry::{Found, Inquiry};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::trace::{Trace, TraceSpanKind};
 
 /// Returns the run without its random faults if it fails for the same cause then, and otherwise as it is.
@@ -24,7 +24,7 @@ pub(super) fn simplest(inquiry: &mut Inquiry<'_>, found: &Found) -> Input {
 
 /// Takes the trace out of an outcome. If the check made a chart, that gets the run's faults, and replaces its events.
 pub(super) fn take_trace(outcome: &mut Outcome) -> Option<Trace> {
-    let trace = outcome.trace.take()?;
+    let mut trace = outcome.trace.take()?;
     let Some(mut chart) = outcome.chart.take() else {
         return Some(trace);
     };
@@ -33,13 +33,9 @@ pub(super) fn take_trace(outcome: &mut Outcome) -> Option<Trace> {
     }
     chart.bands.order_by_key(|band| band.during.start);
     chart.scattered.extend(scattered(&outcome.happened));
-    Some(Trace {
-        events: Vec::new(),
-        messages: Vec::new(),
-        calls: Vec::new(),
-        chart: Some(chart),
-        ..trace
-    })
+    trace.clear_events();
+    trace.chart = Some(chart);
+    Some(trace)
 }
 
 fn label(what: &TraceSpanKind, names: &[String]) -> String {

@@ -8,11 +8,11 @@ use serde_json::Value;
 use super::scope::Scope;
 use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault, tidy};
 use crate::basics::promise::Broken;
-use crate::fault::Fault;
+use crate::diagram::Diagram;
 use crate::faults::{Faults, LoadLimits, Pattern};
 use crate::node::payload::Payload;
 use crate::node::storm::Storm;
-use crate::plan::{Detour, MessageKey};
+use crate::plan::{Detour, Fault, MessageKey};
 use crate::record::Place;
 use crate::trace::Trace;
 use crate::world::assertions::{AssertionFailed, Conflict};
@@ -186,7 +186,8 @@ impl Settings {
 /// A request that a client will send, without its type.
 #[derive(Clone)]
 pub(crate) struct Operation {
-    pub client: usize,
+    /// `None` for a call that a detour adds.
+    pub client: Option<usize>,
     pub node: NodeId,
     pub at: Time,
     pub request: Rc<dyn Payload>,
@@ -300,7 +301,7 @@ pub(crate) struct Outcome {
     /// The chart that the check made, if that is to tell the run.
     pub chart: Option<Chart>,
     /// The table of a function's inputs and results.
-    pub table: Vec<String>,
+    pub table: Diagram,
     /// The keys of the messages in the trace.
     pub keys: Vec<(MessageKey, u32)>,
     pub eventful: Option<Eventful>,

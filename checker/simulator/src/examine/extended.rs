@@ -17,14 +17,16 @@ pub(super) fn note(inquiry: &Inquiry<'_>, which: &Which, seeds: u64) -> Option<S
         return None;
     }
 
-    let mut note = SearchNote::default();
-    note.unused = unused(inquiry);
-    note.parts = match which {
+    let parts = match which {
         Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => return None,
         Which::Part { .. } => 0,
         Which::All { .. } | Which::UntilFound | Which::Thorough => parts(inquiry, seeds),
     };
-    Some(note)
+    Some(SearchNote {
+        parts,
+        unused_sizes: unused_sizes(inquiry),
+        unused_faults: unused_faults(inquiry),
+    })
 }
 
 fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
@@ -42,20 +44,19 @@ fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
     (work / PART_WORK).min(MOST_PARTS)
 }
 
-/// Names the declared cluster sizes and faults that no run had.
-fn unused(inquiry: &Inquiry<'_>) -> Vec<String> {
-    let settings = inquiry.experiment.settings();
-    let sizes = inquiry
-        .experiment
-        .cluster_sizes()
-        .into_iter()
-        .filter(|size| inquiry.cluster_sizes >> size & 1 == 0)
-        .map(|size| format!("{size} nodes"));
+/// Returns the declared cluster sizes that no run had.
+fn unused_sizes(inquiry: &Inquiry<'_>) -> Vec<usize> {
+    let mut sizes = inquiry.experiment.cluster_sizes();
+    sizes.retain(|size| inquiry.cluster_sizes >> size & 1 == 0);
+    sizes
+}
 
-    let declared = settings.faults.declared();
+/// Names the declared faults that no run had.
+fn unused_faults(inquiry: &Inquiry<'_>) -> Vec<String> {
+    let declared = inquiry.experiment.settings().faults.declared();
     let faults = Kinds::NAMED
         .iter()
         .filter(|(kind, ..)| declared.has(*kind) && !inquiry.kinds.has(*kind))
         .map(|(_, name, _)| (*name).to_owned());
-    sizes.chain(faults).collect()
+    faults.collect()
 }

@@ -8,10 +8,9 @@ use std::time::Duration;
 
 use super::experiment::{Cause, Failure, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::{Inquiry, Stop};
-use super::run::Run;
 use crate::basics::memory;
-use crate::fault::Fault;
-use crate::record::Verdict;
+use crate::plan::Fault;
+use crate::record::{Run, Verdict};
 use crate::world::LATENCY;
 use crate::world::{Contents, Kinds, free_spare};
 use crate::{NodeId, Time};

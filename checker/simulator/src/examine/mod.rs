@@ -18,9 +18,7 @@ mod inquiry;
 mod kinds;
 mod merge;
 mod plan_flaws;
-mod released;
 mod repeat;
-mod run;
 pub(crate) mod scope;
 mod shrink;
 mod summary;
@@ -41,7 +39,7 @@ pub(crate) use experiment::{
     Cause, DetourSettings, Experiment, Explorable, Failure, FaultChoice, Input, Journaling,
     Operation, Outcome, Settings, Watch, classify,
 };
-pub(crate) use inquiry::{MakeJournal, Order, Which, in_words, without_story};
+pub(crate) use inquiry::{MakeJournal, Order, Which, without_story};
 pub use kinds::run_kinds;
 pub(crate) use kinds::schedule::limit_to;
 pub(crate) use repeat::{planned, trace};

@@ -6,12 +6,9 @@
 //! A replay that goes wrong can be blamed on a nonexistent node, a client number above 999, a time
 //! beyond 12.7 days, a fault that ends before it begins, or a plan with 10,000 or more entries.
 
-use formats::released::faults::decode;
-
 use super::experiment::{Cause, Experiment, Outcome};
 use crate::basics::panics::tidy;
-use crate::fault::Fault;
-use crate::plan::{MANY_ENTRIES, Plan};
+use crate::plan::{Fault, MANY_ENTRIES, Plan};
 use crate::trace::SCRIPT;
 use crate::world::{LATEST, MOST_EVENTS};
 
@@ -44,13 +41,13 @@ fn is_in_event_loop(file: &str) -> bool {
 pub(super) fn unknown_id(experiment: &dyn Experiment, plan: &Plan) -> Option<String> {
     let nodes = Some(experiment.most_nodes()).filter(|nodes| *nodes > 0)?;
     for (index, call) in plan.operations.iter().enumerate() {
-        let (client, node) = (call.client, call.node);
-        if client > SCRIPT || client == SCRIPT && plan.detour.is_none() {
+        if let Some(client @ SCRIPT..) = call.client {
             return Some(format!(
                 "`operations[{index}]` has client {client}, but clients are numbered from 0 to {}",
                 SCRIPT - 1
             ));
         }
+        let node = call.node;
         if node.index() >= nodes {
             return Some(format!(
                 "`operations[{index}]` goes to {node}, but there are only {nodes} nodes, counted from n0"
@@ -60,7 +57,7 @@ pub(super) fn unknown_id(experiment: &dyn Experiment, plan: &Plan) -> Option<Str
     // Faults of messages and timers may name the second copy of a liar.
     let is_unknown =
         |it: &Fault| it.kind().is_some() && it.nodes().iter().any(|node| node.index() >= nodes);
-    let faults = decode(&plan.faults);
+    let faults = &plan.faults;
     let index = faults.iter().position(is_unknown)?;
     let flaw = faults[index].flaw_among(nodes)?;
     Some(format!("in `faults[{index}]`, {flaw}"))
@@ -89,7 +86,7 @@ fn endless_wait(plan: &Plan) -> Option<String> {
     {
         return too_late("detour");
     }
-    decode(&plan.faults)
+    plan.faults
         .iter()
         .enumerate()
         .find_map(|(index, fault)| match fault.length()? {

@@ -2,8 +2,6 @@
 
 use std::collections::HashMap;
 
-use formats::released::faults::decode;
-
 use super::charted::take_trace;
 use super::experiment::{Experiment, FaultChoice, Input, Operation, Settings, Watch};
 use super::inquiry::{Order, Which};
@@ -11,9 +9,9 @@ use super::kinds::seeds::seeded;
 use crate::basics::fingerprint::rounded;
 use crate::basics::json::JSON_ADVICE;
 use crate::basics::salt::Salt;
-use crate::fault::Fault;
 use crate::node::payload::UNSAVED;
-use crate::plan::{Plan, UNFIT};
+use crate::plan::{Fault, Plan};
+use crate::record::Verdict;
 use crate::trace::Trace;
 
 /// Returns the trace of the run that was requested: the run of the plan or seed in the order, or otherwise the first
@@ -45,29 +43,33 @@ pub(super) fn scripted(experiment: &dyn Experiment, salt: Salt) -> Input {
     }
 }
 
-/// Returns the input of the run of a saved plan, or why the plan cannot be read.
-pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, String> {
+/// Returns the input of the run of a saved plan, or the verdict that says why it has none.
+pub(crate) fn planned(experiment: &dyn Experiment, plan: &Plan) -> Result<Input, Box<Verdict>> {
+    let unfit = |flaw: String| Box::new(Verdict::UnfitPlan(flaw));
     if plan.detour.is_some() && experiment.settings().detours.is_none() {
-        return Err(format!(
-            "{UNFIT}the plan takes a detour, but this scenario has none"
+        return Err(unfit(
+            "the plan takes a detour, but this scenario has none".to_owned(),
         ));
     }
-    let faults = decode(&plan.faults);
+    let faults = plan.faults.clone();
     if let Some(flaw) = flaw_with_liars(experiment.settings(), plan, &faults) {
-        return Err(format!("{UNFIT}{flaw}"));
+        return Err(unfit(flaw));
     }
     let mut operations = Vec::new();
     for (index, planned) in plan.operations.iter().enumerate() {
         if let Some(reason) = planned.request[UNSAVED].as_str() {
-            return Err(format!(
+            return Err(Box::new(Verdict::SuiteFault(format!(
                 "a request could not be saved in the plan: {reason}. To fix this, {JSON_ADVICE}."
-            ));
+            ))));
+        }
+        if planned.client.is_none() && plan.detour.is_none() {
+            return Err(unfit(format!("`operations[{index}]` has no `client`")));
         }
         let request = experiment.decode(&planned.request).map_err(|problem| {
-            format!(
-                "{UNFIT}`operations[{index}]` is a request that this exercise does not know: {} ({problem})",
+            unfit(format!(
+                "`operations[{index}]` is a request that this exercise does not know: {} ({problem})",
                 planned.request
-            )
+            ))
         })?;
         operations.push(Operation {
             client: planned.client,

@@ -4,11 +4,10 @@ use super::budget::Excess;
 use super::determinism;
 use super::experiment::{Cause, Failure};
 use super::inquiry::Inquiry;
-use super::run::Run;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use crate::basics::salt::Salt;
-use crate::record::Verdict;
+use crate::record::{Run, Verdict};
 use crate::world::Kinds;
 
 impl Inquiry<'_> {

@@ -1,20 +1,18 @@
 //! Turns a failed run into a story that people can read.
 
-use formats::event::EventKind;
-use formats::evidence::Evidence;
 use formats::order::OrderBy;
-use formats::released::FaultSummary;
+use formats::selection::listed_calls;
 
 use super::charted::take_trace;
 use super::experiment::{Cause, Failure, FaultChoice, Input, Outcome, Settings};
-use super::run::Run;
 use super::to_plan::plan_of;
 use crate::Time;
-use crate::diagram::{draw, listed_calls};
-use crate::fault::Fault;
-use crate::record::Story;
+use crate::diagram::Diagram;
+use crate::plan::Fault;
+use crate::record::{Run, Story};
+use crate::story::fault_list::FaultList;
 use crate::story::words::Names;
-use crate::trace::{SCRIPT, Trace, TraceCall};
+use crate::trace::{Client, EventKind, SCRIPT, Trace, TraceCall};
 
 /// The longest list of faults that readers can follow.
 const MOST_LISTED: usize = 6;
@@ -48,7 +46,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         FaultChoice::Seeded(_) | FaultChoice::Nemesis { .. } => &traced.happened,
     };
     let (faults, operations) = match trace.as_ref().and_then(|trace| trace.chart.as_ref()) {
-        Some(chart) => (chart.faults(), Vec::new()),
+        Some(chart) => (FaultList::of_lines(chart.faults()), Vec::new()),
         None => (
             faults(settings, planned, &traced, trace.as_ref()),
             match settings.is_written {
@@ -72,18 +70,21 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     };
     let plan = plan_of(settings, input, planned);
     let diagram = match &trace {
-        Some(trace) if !settings.names.is_empty() => draw(trace),
+        Some(trace) if !settings.names.is_empty() => Diagram::of(trace),
         _ => traced.table,
     };
     Story {
         promise,
         broken: failure.text,
         place: failure.place,
-        run: found.into(),
-        faults,
+        run: found,
+        fault_count: faults.count(),
+        folded_faults: faults.folded(),
+        faults: faults.into_lines(),
         operations,
         operation_noun: settings.noun.clone(),
-        diagram,
+        diagram: diagram.lines,
+        rows: diagram.rows,
         plan,
         trace,
     }
@@ -95,7 +96,7 @@ fn faults(
     planned: &[Fault],
     traced: &Outcome,
     trace: Option<&Trace>,
-) -> Vec<String> {
+) -> FaultList {
     let names = Names {
         // Only the trace names the second copies of liars.
         nodes: trace.map_or(&settings.names[..], |trace| &trace.nodes),
@@ -120,25 +121,25 @@ fn faults(
         unlisted = scripted.len();
     }
     in_order.order_by_key(|fault| names.begins(fault));
-    let listed = in_order.into_iter().map(|fault| names.fault(fault));
-    let mut faults: Vec<String> = listed.chain(names.changed_clocks(planned)).collect();
-    if planned.is_empty() && faults.len() > MOST_LISTED {
+
+    let mut faults = FaultList::default();
+    for fault in in_order {
+        faults.push(names.likeness(fault), names.fault(fault));
+    }
+    faults.push_unique(names.changed_clocks(planned));
+    if planned.is_empty() {
         // A long script sets the stage with its first faults.
-        let first = faults.len() - MOST_LISTED + 1;
-        let line = FaultSummary::Earlier(first).to_string();
-        faults.splice(..first, [line]);
+        faults.sum_up_first(MOST_LISTED);
     }
-    if unlisted > 0 {
-        faults.push(FaultSummary::Scripted(unlisted).to_string());
-    }
+    faults.add_scripted(unlisted);
     faults
 }
 
 /// Returns the time from which every fault that begins comes after the failure, if that is known.
 fn first_time_after_failure(trace: &Trace) -> Option<Time> {
-    let evidence = Evidence::of(trace)?;
+    let evidence = trace.evidence()?;
     let end = evidence.complete_at(trace)?;
-    let last = trace.events.iter().rposition(|event| match event.kind() {
+    let last = trace.events.iter().rposition(|event| match event.what {
         EventKind::Request { call } | EventKind::Reply { call } => evidence.calls.contains(&call),
         _ => false,
     });
@@ -187,13 +188,14 @@ fn operations(settings: &Settings, input: &Input, trace: Option<&Trace>) -> Vec<
     let mut call_of = |index: usize| {
         let operation = &input.operations[index];
         let mut calls = trace?.calls.iter();
-        let Some(count) = counts.get_mut(operation.client) else {
+        let Some(client) = operation.client else {
             return calls
                 .find(|call| call.called == operation.at && call.node == operation.node.index());
         };
+        let count = counts.get_mut(client)?;
         let earlier = std::mem::replace(count, *count + 1);
         calls
-            .filter(|call| call.client == operation.client)
+            .filter(|call| call.client == Client::Planned(client))
             .nth(earlier)
     };
     let many_clients = input
@@ -212,13 +214,9 @@ fn operations(settings: &Settings, input: &Input, trace: Option<&Trace>) -> Vec<
                 _ => operation.request.label(LONGEST),
             };
             let node = name(operation.node.index());
-            if many_clients && operation.client != SCRIPT {
-                format!(
-                    "client {} sends `{request}` to {node} at {at}",
-                    operation.client
-                )
-            } else {
-                format!("a client sends `{request}` to {node} at {at}")
+            match operation.client.filter(|_| many_clients) {
+                Some(client) => format!("client {client} sends `{request}` to {node} at {at}"),
+                None => format!("a client sends `{request}` to {node} at {at}"),
             }
         })
         .collect()

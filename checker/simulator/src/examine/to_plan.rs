@@ -1,10 +1,7 @@
 //! Writes down the input of a run, so that it can be replayed.
 
-use formats::released::faults::encode;
-
 use super::experiment::{Input, Settings};
-use crate::fault::Fault;
-use crate::plan::{PLAN_FORMAT, Plan, PlannedOperation};
+use crate::plan::{Fault, PLAN_FORMAT, Plan, PlannedOperation};
 
 pub(super) fn plan_of(settings: &Settings, input: &Input, faults: &[Fault]) -> Plan {
     Plan {
@@ -21,7 +18,7 @@ pub(super) fn plan_of(settings: &Settings, input: &Input, faults: &[Fault]) -> P
                 request: operation.request.json(),
             })
             .collect(),
-        faults: encode(faults),
+        faults: faults.to_vec(),
         check_at: input.check_at,
         detour: input.detour,
         random_text: None,

@@ -1,25 +1,19 @@
 //! The complete examination of a scenario: search for a failure, shrink it, and tell its story.
 
-use formats::assertion::AssertionNote;
-use formats::cost_note::CostNote;
-use formats::extended_search::SearchNote;
-use formats::released::faults::decode;
-
 use super::ddmin::LONG_LIST;
 use super::experiment::{Cause, Experiment, FaultChoice, Watch};
 use super::inquiry::{Ending, Found, Inquiry, MakeJournal, Order, Stop, Which, without_story};
 use super::kinds::schedule;
 use super::kinds::seeds::{seeded, try_seed};
 use super::repeat::{matched, planned, scripted};
-use super::run::Run;
 use super::shrink::{Goal, shrink};
 use super::tell::{Finding, tell};
 use super::{charted, determinism, extended, plan_flaws};
 use crate::basics::map_order;
 use crate::basics::panics::catch;
 use crate::basics::stack;
-use crate::plan::{Plan, UNFIT};
-use crate::record::{Effort, Line, READABLE_FAULTS, Verdict};
+use crate::plan::Plan;
+use crate::record::{Effort, Line, Notes, READABLE_FAULTS, Run, Verdict};
 
 /// The search for a story with fewer faults ends after this many other failing runs, or this many events.
 const OTHER_FAILURES: usize = 3;
@@ -53,9 +47,7 @@ impl Size {
 pub(crate) struct Examined {
     pub verdict: Verdict,
     pub effort: Effort,
-    pub cost_note: Option<CostNote>,
-    pub search_note: Option<SearchNote>,
-    pub assertion_note: Option<AssertionNote>,
+    pub notes: Notes,
 }
 
 impl From<(Verdict, Effort)> for Examined {
@@ -63,9 +55,7 @@ impl From<(Verdict, Effort)> for Examined {
         Examined {
             verdict,
             effort,
-            cost_note: None,
-            search_note: None,
-            assertion_note: None,
+            notes: Notes::default(),
         }
     }
 }
@@ -118,28 +108,23 @@ fn examine_once<'a>(
     let expected = schedule::expected_runs(experiment, seeds);
     let mut inquiry = Inquiry::new(experiment, order, expected, progress, journal);
     let verdict = inquiry.verdict(&order.which, seeds);
-    let assertion_note = inquiry
-        .breaking_run
-        .take()
-        .and_then(|run| run.note(experiment));
-    if verdict != Verdict::Passed {
-        return Examined {
-            assertion_note,
-            ..(verdict, inquiry.effort).into()
-        };
+    let breaking_run = inquiry.breaking_run.take();
+    let mut notes = Notes {
+        assertion: breaking_run.and_then(|run| run.note(experiment)),
+        ..Notes::default()
+    };
+    if verdict == Verdict::Passed {
+        notes.cost = inquiry.work.note(experiment);
+        notes.search =
+            extended::note(&inquiry, &order.which, seeds).filter(|_| !schedule::is_limited());
+        notes.uses_connections = settings.connection_notice.is_some();
+        notes.has_crashes_and_rejections = experiment.has_crashes_and_rejections();
     }
     Examined {
-        assertion_note,
         verdict,
         effort: inquiry.effort,
-        cost_note: inquiry.work.note(experiment),
-        search_note: extended::note(&inquiry, &order.which, seeds)
-            .filter(|_| !schedule::is_limited()),
+        notes,
     }
-}
-
-fn unfit(flaw: &str) -> Verdict {
-    Verdict::SuiteFault(format!("{UNFIT}{flaw}"))
 }
 
 impl Inquiry<'_> {
@@ -298,7 +283,9 @@ impl Inquiry<'_> {
     fn replay_saved(&mut self, plan: &Plan) -> Verdict {
         match plan_flaws::unknown_id(self.experiment, plan) {
             // Setting up a run and telling its story both look nodes up by their ids.
-            Some(flaw) => catch(|| self.replay(plan, false)).unwrap_or_else(|_| unfit(&flaw)),
+            Some(flaw) => {
+                catch(|| self.replay(plan, false)).unwrap_or_else(|_| Verdict::UnfitPlan(flaw))
+            }
             None => self.replay(plan, false),
         }
     }
@@ -307,7 +294,7 @@ impl Inquiry<'_> {
     fn replay(&mut self, plan: &Plan, shrinks: bool) -> Verdict {
         let mut input = match planned(self.experiment, plan) {
             Ok(input) => input,
-            Err(problem) => return Verdict::SuiteFault(problem),
+            Err(verdict) => return *verdict,
         };
         let watch = Watch {
             faults: true,
@@ -315,10 +302,10 @@ impl Inquiry<'_> {
         };
         let outcome = self.run(&input, Run::Plan, watch);
         if !shrinks && let Some(flaw) = plan_flaws::behind(&outcome, self.experiment, plan) {
-            return unfit(&flaw);
+            return Verdict::UnfitPlan(flaw);
         }
         if !self.experiment.settings().is_written {
-            let matched = matched(&decode(&plan.faults), &outcome.happened);
+            let matched = matched(&plan.faults, &outcome.happened);
             self.effort.unmatched = (plan.faults.len() - matched.len()) as u64;
             input.faults = FaultChoice::Given(matched);
         }

@@ -5,7 +5,7 @@ use formats::order::OrderBy;
 use super::Faults;
 use super::placed::are_apart;
 use crate::basics::random::{Random, combine, threshold};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::world::{LATENCY, Odds};
 use crate::{NodeId, Time};
 

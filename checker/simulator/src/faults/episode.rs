@@ -4,7 +4,7 @@ use formats::order::OrderBy;
 
 use super::Faults;
 use crate::basics::random::Random;
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::world::{LATENCY, Sent, Sighting};
 use crate::{FaultKind, NodeId, Time};
 

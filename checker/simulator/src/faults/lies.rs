@@ -4,7 +4,7 @@ use formats::order::OrderBy;
 
 use super::Faults;
 use crate::basics::random::{Random, combine};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::world::LATENCY;
 use crate::{NodeId, Time};
 

@@ -9,7 +9,7 @@
 use super::Faults;
 use super::placed::are_apart;
 use crate::basics::random::{Random, combine};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::{NodeId, Time};
 
 impl Faults {

@@ -1,7 +1,7 @@
 //! Places faults on a run in every way that the declaration allows, for the systematic search.
 
 use super::Faults;
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::world::{Eventful, SyncPoint};
 use crate::{FaultKind, NodeId, Time};
 

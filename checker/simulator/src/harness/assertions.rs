@@ -2,17 +2,18 @@
 
 use std::io::Write;
 
-use formats::assertion::{AssertionNote, BrokenAssertion, Mode};
+use formats::assertion::{AssertionNote, Mode};
 
 use super::rerun::Test;
 use super::{failure, story};
 use crate::examine::{Experiment, Order, Which, examine};
 use crate::record::Verdict;
+use crate::trace::Trace;
 use crate::world::assertions::with_mode;
 
 pub(super) fn is_in(verdict: &Verdict) -> bool {
     let trace = story(verdict).and_then(|story| story.trace.as_ref());
-    trace.and_then(BrokenAssertion::of).is_some()
+    trace.and_then(Trace::broken_assertion).is_some()
 }
 
 /// Returns the story of the noted run, as a failure. A plan that the user gave is not shrunk.

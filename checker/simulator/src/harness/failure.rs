@@ -6,7 +6,6 @@ use std::{env, fs, io};
 use super::rerun::{Build, Test};
 use super::{picture, story};
 use crate::basics::panics::catch;
-use crate::examine::in_words;
 use crate::plan::Plan;
 use crate::record::{
     MEMORY_VARIABLE, PLAN_VARIABLE, Run, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
@@ -33,7 +32,7 @@ pub(super) fn follow_up(test: &Test, verdict: &Verdict, fails: &dyn Fn(Plan) -> 
     }
     if let Some(story) = story.filter(|story| story.run != Run::Answer) {
         if !matches!(story.run, Run::Example | Run::Written | Run::Plan) {
-            lines.push(format!("  Found     by {}", in_words(story.run)));
+            lines.push(format!("  Found     by {}", story.run));
         }
         if plan.is_none() {
             plan = save_plan(

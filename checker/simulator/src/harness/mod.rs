@@ -21,7 +21,6 @@ use std::path::Path;
 
 use formats::analysis::ANALYSIS_VARIABLE;
 use formats::breakpoint::BREAKPOINT_VARIABLE;
-use formats::notes::Notes;
 use formats::run_kinds::ONLY_VARIABLE;
 use formats::sample::SAMPLE_VARIABLE;
 
@@ -161,9 +160,7 @@ fn report_with(
     let Examined {
         verdict,
         effort,
-        cost_note,
-        search_note,
-        assertion_note,
+        notes,
     } = match order(&orders) {
         Ok(order) => {
             pulse::listen(record.clone().signs_of_life());
@@ -194,7 +191,7 @@ fn report_with(
         false => verdict,
     };
     let passed = verdict == Verdict::Passed;
-    if let (Some(test), Some(experiment), Some(note)) = (&test, experiment, &assertion_note)
+    if let (Some(test), Some(experiment), Some(note)) = (&test, experiment, &notes.assertion)
         && !assertions::is_in(&verdict)
         && let Ok(order) = order(&orders)
         && let Some(explained) = assertions::explain(experiment, order, note)
@@ -217,7 +214,7 @@ fn report_with(
     if is_alone && passed && effort.unmatched > 0 {
         note(scenario, UNMATCHED);
     }
-    if let Some(cost_note) = cost_note.as_ref().filter(|_| is_alone) {
+    if let Some(cost_note) = notes.cost.as_ref().filter(|_| is_alone) {
         note(scenario, &cost_note.to_string());
     }
     if let Some(test) = test.filter(|_| !passed) {
@@ -231,20 +228,12 @@ fn report_with(
         };
         print!("{}", failure::follow_up(&test, &verdict, &fails));
     }
-    let last_line = Line::Finished {
+    record.write(&Line::Finished {
         token,
         verdict: Box::new(verdict),
         effort,
-    };
-    let mut notes = Notes::default();
-    notes.cost = cost_note;
-    notes.search = search_note;
-    notes.assertion = assertion_note;
-    notes.uses_connections = passed
-        && experiment.is_some_and(|experiment| experiment.settings().connection_notice.is_some());
-    notes.has_crashes_and_rejections =
-        passed && experiment.is_some_and(Experiment::has_crashes_and_rejections);
-    record.finish(&last_line, &notes);
+        notes: Box::new(notes),
+    });
     if !passed {
         // Everything has been reported, so unwind without printing a panic message.
         std::panic::resume_unwind(Box::new("the promise was broken"));
@@ -262,7 +251,10 @@ fn write_trace(orders: &Orders, verdict: &Verdict, passing: impl FnOnce() -> Opt
             story.trace.clone()
         }
         Verdict::Passed => passing(),
-        Verdict::NotImplemented(_) | Verdict::NotDeterministic(_) | Verdict::SuiteFault(_) => None,
+        Verdict::NotImplemented(_)
+        | Verdict::NotDeterministic(_)
+        | Verdict::SuiteFault(_)
+        | Verdict::UnfitPlan(_) => None,
     };
     if let Some(text) = seen.and_then(|seen| formats::json::write_trace(&seen).ok()) {
         // If this fails, the file is missing, which the reader of the trace will notice.

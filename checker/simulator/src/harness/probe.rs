@@ -6,7 +6,7 @@
 use serde_json::{Value, json};
 
 use crate::examine::{Cause, Experiment, Failure, planned};
-use crate::plan::{PLAN_FORMAT, Plan};
+use crate::plan::PLAN_FORMAT;
 use crate::world::assertions::with_mode;
 use crate::world::snapshot;
 use formats::assertion::Mode;
@@ -62,8 +62,8 @@ fn describe(experiment: &dyn Experiment) -> Value {
 fn run(experiment: &dyn Experiment, question: &Value) -> Result<Value, String> {
     // From text, as everywhere else: reading a plan from a `Value` would compile the reader once more.
     let plan = question["plan"].to_string();
-    let plan = serde_json::from_str::<Plan>(&plan);
-    let input = planned(experiment, &plan.map_err(|error| error.to_string())?)?;
+    let plan = formats::json::read_plan(&plan).map_err(|error| error.to_string())?;
+    let input = planned(experiment, &plan).map_err(|verdict| verdict.to_string())?;
     let limit = |name: &str| question[name].as_u64().unwrap_or(u64::MAX);
     snapshot::order(limit("events"), limit("at"));
     Ok(ended(with_mode(Mode::Check, || {

@@ -6,12 +6,10 @@ use std::io::Write;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-use formats::notes::Notes;
-use formats::released::record_notes;
 use formats::sample::SampledRun;
 
 use crate::examine::MakeJournal;
-use crate::record::Line;
+use crate::record::{Invocation, Line, Run};
 use crate::world::Announcement;
 
 /// Tells the checker what a scenario is doing.
@@ -28,13 +26,13 @@ impl Reporter {
         if self.journal_after.is_none() {
             return call();
         }
-        self.record.write(&Line::Entering {
-            node: String::new(),
+        self.record.write(&Line::Entering(Invocation {
+            node: None,
             callback: function.to_owned(),
             with: String::new(),
-            at: String::new(),
-            run: String::new(),
-        });
+            at: None,
+            run: None,
+        }));
         let result = call();
         self.record.write(&Line::Left);
         result
@@ -78,13 +76,6 @@ impl Record {
         }
     }
 
-    /// Writes the last line.
-    pub fn finish(&self, line: &Line, notes: &Notes) {
-        if self.is_open() {
-            self.append(record_notes::write(line, notes).ok());
-        }
-    }
-
     /// Returns a function that tells the checker that the suite is not stuck. It goes by the real
     /// clock, because the checker's patience does, however slow the nodes or the machine are.
     pub fn signs_of_life(self) -> impl Fn() {
@@ -111,25 +102,29 @@ impl Record {
 
     /// Announces callbacks in the record.
     fn journal(self) -> MakeJournal<'static> {
-        Box::new(move |run: &str| {
-            let (record, run) = (self.clone(), run.to_owned());
+        Box::new(move |run: Run| {
+            let record = self.clone();
             Rc::new(move |announcement: Announcement<'_>| {
-                record.write(&match announcement {
+                let (node, callback, with, at) = match announcement {
                     Announcement::Entering {
                         node,
                         callback,
                         with,
                         at,
-                    } => Line::Entering {
-                        node: node.to_owned(),
-                        callback: callback.to_owned(),
-                        with: formats::label::shorten(with, 200),
-                        at: at.to_string(),
-                        run: run.clone(),
-                    },
+                    } => (Some(node), callback, with, Some(at)),
+                    Announcement::EnteringFunction { with } => {
+                        (None, "the function under test", with, None)
+                    }
                     Announcement::Hidden => return,
-                    Announcement::Left => Line::Left,
-                });
+                    Announcement::Left => return record.write(&Line::Left),
+                };
+                record.write(&Line::Entering(Invocation {
+                    node: node.map(str::to_owned),
+                    callback: callback.to_owned(),
+                    with: formats::label::shorten(with, 200),
+                    at: at.map(|at| at.to_string()),
+                    run: Some(run),
+                }));
             })
         })
     }

@@ -125,14 +125,8 @@ impl Build {
             Some("release") => build.options.push("--release".into()),
             Some(other) => build.options.extend(["--profile".into(), other.into()]),
         }
-        // Cargo has two layouts of its build folder.
-        let units = [
-            format!(".fingerprint/{}-{hash}", build.package),
-            format!("build/{}/{hash}/fingerprint", build.package),
-        ];
-        let note = units
-            .iter()
-            .find_map(|unit| build.read_note(&profile?.join(unit)));
+        let unit = format!("build/{}/{hash}/fingerprint", build.package);
+        let note = profile.and_then(|profile| build.read_note(&profile.join(unit)));
         build.is_test = note.is_some();
         if name == "rust_out" {
             build.options.push("--doc".into());

@@ -5,10 +5,15 @@ use std::fmt::Debug;
 use super::record::DebugHistory;
 use super::{CallRecord, History};
 use crate::Time;
-pub use crate::trace::caller;
+use crate::trace::Client;
 
 /// The maximum width of a line.
 pub const COLUMNS: usize = 80;
+
+/// Names the client with this number in a sentence.
+pub fn caller(client: usize) -> String {
+    Client::numbered(client).to_string()
+}
 
 /// Returns one line for each of these calls, which are given by their places in the history: the time, the caller, the
 /// request and the answer. The marked call is always shown, along with as many of the latest calls as fit.
@@ -39,7 +44,7 @@ pub fn table<Q: Debug, R: Debug>(
 pub fn circumstances<Q, R>(history: &History<Q, R>, place: usize) -> String {
     let call = history.call(place);
     let (called, answered) = times(call);
-    let (client, node) = (crate::trace::caller(call.client), history.name(call.node));
+    let (client, node) = (caller(call.client), history.name(call.node));
     format!("{called} – {answered}, {client} → {node}")
 }
 
@@ -61,32 +66,12 @@ pub(super) fn rows(
     } else {
         String::new()
     };
-    let times: Vec<(String, String)> = shown
-        .iter()
-        .map(|&call| times(history.call(call)))
-        .collect();
-    let called_width = times
-        .iter()
-        .map(|(called, _)| called.chars().count())
-        .max()
-        .unwrap_or(0);
-    let at_width = times
-        .iter()
-        .map(|(_, at)| at.chars().count())
-        .max()
-        .unwrap_or(0);
 
     let mut lines = Vec::new();
     let mut is_whole = true;
-    for (&place, (called, at)) in shown.iter().zip(&times) {
+    for (&place, start) in shown.iter().zip(beginnings(history, shown, marked)) {
         let call = history.call(place);
-        let mark = if place == marked { '✗' } else { ' ' };
         let answer = answer(place);
-        let start = format!(
-            "  {mark} {called:>called_width$} – {at:>at_width$}  {} → {}  ",
-            caller(call.client),
-            history.name(call.node)
-        );
         let room = COLUMNS.saturating_sub(start.chars().count());
         let request = format!("{:?}", call.request);
         let most = (room / 2).max(room.saturating_sub(request.chars().count() + 3));
@@ -106,6 +91,36 @@ pub(super) fn rows(
         lines.push(format!("{start}{request} → {answer}"));
     }
     (lines, is_whole)
+}
+
+/// Returns how the line of each of these calls begins: the mark, the times, the caller and the node.
+#[doc(hidden)]
+pub fn beginnings<Q, R>(history: &History<Q, R>, shown: &[usize], marked: usize) -> Vec<String> {
+    let times: Vec<(String, String)> = shown
+        .iter()
+        .map(|&call| times(history.call(call)))
+        .collect();
+    let called_width = times
+        .iter()
+        .map(|(called, _)| called.chars().count())
+        .max()
+        .unwrap_or(0);
+    let at_width = times
+        .iter()
+        .map(|(_, at)| at.chars().count())
+        .max()
+        .unwrap_or(0);
+
+    let beginning = |(&place, (called, at)): (&usize, &(String, String))| {
+        let call = history.call(place);
+        let mark = if place == marked { '✗' } else { ' ' };
+        format!(
+            "  {mark} {called:>called_width$} – {at:>at_width$}  {} → {}  ",
+            caller(call.client),
+            history.name(call.node)
+        )
+    };
+    shown.iter().zip(&times).map(beginning).collect()
 }
 
 fn times<Q, R>(call: &CallRecord<Q, R>) -> (String, String) {

@@ -7,8 +7,9 @@ use super::History;
 use super::evidence::{Evidence, Promise};
 use super::record::DebugHistory;
 use super::telling::shortened;
-use super::words::{nearest_first, tell};
+use super::words::{nearest_first, on_other_calls, tell};
 use crate::Blame;
+use crate::basics::aside;
 
 /// Why a history could not be shown to be linearizable. Its `Display` is written for the reader of a failed test: at
 /// most nine lines of at most 80 columns.
@@ -60,6 +61,7 @@ pub struct Violation {
 impl Violation {
     pub(super) fn new<Q: Debug, R: Debug>(facts: Evidence, history: &History<Q, R>) -> Violation {
         let text = tell(&facts, &history.as_debug());
+        aside::note(on_other_calls(&facts));
         Violation {
             facts: Box::new(facts),
             text,

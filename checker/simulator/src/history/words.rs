@@ -183,13 +183,22 @@ impl<'a> Difference<'a> {
     }
 }
 
+/// Returns the remark on the calls that a proof of several calls does not list.
+pub(super) fn on_other_calls(facts: &Evidence) -> Option<String> {
+    match (facts.enough.len(), facts.calls - facts.enough.len()) {
+        (..=1, _) | (_, 0) => None,
+        (_, 1) => {
+            Some("The other call does not explain it, whether or not it took effect.".to_owned())
+        }
+        (_, others) => Some(format!(
+            "The other {others} calls do not explain it, whether or not they took effect."
+        )),
+    }
+}
+
 /// Returns the lines after the answers.
 fn remarks(facts: &Evidence, history: &DebugHistory) -> Vec<String> {
-    let mut lines = Vec::new();
-    let others = facts.calls - facts.enough.len();
-    if others > 0 && facts.enough.len() > 1 {
-        lines.push(formats::released::other_calls::remark(others));
-    }
+    let mut lines = Vec::from_iter(on_other_calls(facts));
     if let Some(refused) = facts.happened_after_all {
         let call = history.call(refused);
         let answer = call

@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use crate::basics::{call_sites, cut, work};
-use formats::event::DiskKey;
 use formats::label::shorten;
+use formats::trace::{EventKind, ListPart, Write};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -158,13 +158,7 @@ pub(crate) struct Left {
 pub(crate) struct DiskEvent {
     /// How many other actions of the callback came before this event.
     pub actions: usize,
-    pub what: DiskAction,
-}
-
-#[derive(Clone, Debug)]
-pub(crate) enum DiskAction {
-    Write { key: String, value: Option<String> },
-    Sync,
+    pub what: EventKind,
 }
 
 impl Disk {
@@ -187,12 +181,7 @@ impl Disk {
         let value = writable(key, value);
         work::count_write(key, &value);
         call_sites::note("write");
-        self.write_down(|| {
-            (
-                key.to_owned(),
-                Some(cut::text(&Readable(&value).to_string())),
-            )
-        });
+        self.write_down(|| Write::whole(key, Some(cut::text(&Readable(&value).to_string()))));
         self.remember(key, || Change::Whole(Unsynced::Written(value.clone())));
         self.cached.insert(key.to_owned(), Unsynced::Written(value));
     }
@@ -201,7 +190,7 @@ impl Disk {
     #[track_caller]
     pub fn remove(&mut self, key: &str) {
         call_sites::note("remove");
-        self.write_down(|| (key.to_owned(), None));
+        self.write_down(|| Write::whole(key, None));
         self.remember(key, || Change::Whole(Unsynced::Removed));
         self.cached.insert(key.to_owned(), Unsynced::Removed);
     }
@@ -231,15 +220,10 @@ impl Disk {
         work::count_write(key, &item);
         call_sites::note("append");
         let length = self.length(key);
-        self.write_down(|| {
-            (
-                DiskKey::Entry {
-                    list: key,
-                    index: length,
-                }
-                .encode(),
-                Some(cut::text(&Readable(&item).to_string())),
-            )
+        self.write_down(|| Write {
+            key: key.to_owned(),
+            part: Some(ListPart::Entry(length)),
+            value: Some(cut::text(&Readable(&item).to_string())),
         });
         self.change(key, length, Some(item));
     }
@@ -255,15 +239,10 @@ impl Disk {
             return;
         }
         call_sites::note("truncate");
-        self.write_down(|| {
-            (
-                DiskKey::Tail {
-                    list: key,
-                    from: length,
-                }
-                .encode(),
-                None,
-            )
+        self.write_down(|| Write {
+            key: key.to_owned(),
+            part: Some(ListPart::Tail(length)),
+            value: None,
         });
         self.change(key, length, None);
     }
@@ -319,7 +298,7 @@ impl Disk {
             mirror.syncs.push(std::mem::take(&mut self.cached));
         }
         self.settle();
-        self.record_event(|| DiskAction::Sync);
+        self.record_event(|| EventKind::Sync);
     }
 
     /// Counts down to the sync at which the node crashes. The callback continues, but everything it does from here on
@@ -492,15 +471,12 @@ impl Disk {
     }
 
     /// Counts a write, and records it for the trace: the key, and the new value as JSON, or `None` for a removal.
-    fn write_down(&mut self, write: impl FnOnce() -> (String, Option<String>)) {
+    fn write_down(&mut self, write: impl FnOnce() -> Write) {
         self.writes += 1;
-        self.record_event(|| {
-            let (key, value) = write();
-            DiskAction::Write { key, value }
-        });
+        self.record_event(|| EventKind::Write(write()));
     }
 
-    fn record_event(&mut self, what: impl FnOnce() -> DiskAction) {
+    fn record_event(&mut self, what: impl FnOnce() -> EventKind) {
         let actions = self.actions;
         if let Some(journal) = &mut self.journal {
             let what = what();

@@ -3,8 +3,7 @@
 use formats::order::OrderBy;
 
 use crate::Time;
-use crate::trace::Trace;
-use formats::event::EventKind;
+use crate::trace::{EventKind, Trace};
 
 /// One event in words.
 pub(crate) struct Line<'a> {
@@ -45,25 +44,25 @@ pub(crate) fn lines(trace: &Trace) -> Vec<Line<'_>> {
 
 fn line(trace: &Trace, index: usize) -> Line<'_> {
     let event = &trace.events[index];
-    let who = match (event.node, event.kind()) {
+    let who = match (event.node, &event.what) {
         (Some(node), _) => trace.nodes[node].as_str(),
         (None, EventKind::Violation { .. }) => "the run",
         (None, _) => "the network",
     };
     let wrote;
-    let (what, value): (&str, &str) = match event.kind() {
+    let (what, value): (&str, &str) = match &event.what {
         EventKind::Start => ("started", ""),
-        EventKind::Request { call } => ("received the request ", &trace.calls[call].request),
+        EventKind::Request { call } => ("received the request ", &trace.calls[*call].request),
         EventKind::Reply { call } => {
-            let response = trace.calls[call].response.as_deref();
+            let response = trace.calls[*call].response.as_deref();
             ("answered ", response.unwrap_or("nothing"))
         }
-        EventKind::Deliver { message } => ("received ", &trace.messages[message].contents),
+        EventKind::Deliver { message } => ("received ", &trace.messages[*message].contents),
         EventKind::Disconnect { peer } => ("was disconnected from ", peer),
         EventKind::Timer { timer } => ("handled timer ", timer),
-        EventKind::Write { key, value } => {
-            wrote = format!("wrote {key} = ");
-            (&wrote, value.unwrap_or("nothing"))
+        EventKind::Write(write) => {
+            wrote = format!("wrote {} = ", write.target());
+            (&wrote, write.value.as_deref().unwrap_or("nothing"))
         }
         EventKind::Sync => ("synced its disk", ""),
         EventKind::Note(note) => {
@@ -80,15 +79,12 @@ fn line(trace: &Trace, index: usize) -> Line<'_> {
         at: event.at,
         event: Some(index),
         is_effect: matches!(
-            event.kind(),
-            EventKind::Reply { .. }
-                | EventKind::Write { .. }
-                | EventKind::Sync
-                | EventKind::Note(_)
+            event.what,
+            EventKind::Reply { .. } | EventKind::Write(_) | EventKind::Sync | EventKind::Note(_)
         ),
         head: format!("at {} {who} {what}", event.at),
         value,
-        is_stored: matches!(event.kind(), EventKind::Write { .. }),
-        state: event.node_state(),
+        is_stored: matches!(event.what, EventKind::Write(_)),
+        state: event.state.as_deref(),
     }
 }

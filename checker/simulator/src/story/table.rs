@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use formats::diagram::Diagram;
 use formats::label::shorten;
 
 /// Only the latest rows are shown, because older ones seldom explain a failure.
@@ -57,7 +58,7 @@ pub fn row<const COLUMNS: usize>(cells: impl FnOnce() -> [String; COLUMNS]) {
 }
 
 /// Calls `run` and returns its result, with the table that it made if the table is wanted.
-pub(crate) fn with_table<T>(is_wanted: bool, run: impl FnOnce() -> T) -> (T, Vec<String>) {
+pub(crate) fn with_table<T>(is_wanted: bool, run: impl FnOnce() -> T) -> (T, Diagram) {
     TABLE.set(is_wanted.then(Table::default));
     let result = run();
     let table = TABLE.take().unwrap_or_default();
@@ -65,7 +66,7 @@ pub(crate) fn with_table<T>(is_wanted: bool, run: impl FnOnce() -> T) -> (T, Vec
 }
 
 impl Table {
-    fn draw(self) -> Vec<String> {
+    fn draw(self) -> Diagram {
         let left_out = self.rows.len().saturating_sub(ROWS);
         let rows = self
             .rows
@@ -79,7 +80,7 @@ impl Table {
             });
         let rows: Vec<Vec<String>> = [self.header].into_iter().chain(rows).collect();
         if rows.len() == 1 {
-            return Vec::new();
+            return Diagram::default();
         }
         let width = |column: usize| {
             let cells = rows.iter().filter_map(|row| row.get(column));
@@ -96,7 +97,10 @@ impl Table {
         if left_out > 0 {
             lines.insert(1, format!("⋮ ({left_out} earlier rows not shown)"));
         }
-        lines
+        Diagram {
+            lines,
+            rows: rows.len() - 1,
+        }
     }
 }
 
@@ -112,7 +116,8 @@ mod tests {
     #[test]
     fn the_latest_rows_stand_below_their_names() {
         let twice = || [3, 12].map(count_to);
-        let (_, table) = with_table(true, twice);
+        let Diagram { lines: table, rows } = with_table(true, twice).1;
+        assert_eq!(rows, 10);
         assert_eq!(
             table[..3],
             ["number  half", "⋮ (2 earlier rows not shown)", "3       1"]
@@ -126,12 +131,12 @@ mod tests {
             table(["said"]);
             (0..3).for_each(|_| row(|| ["no".to_owned()]));
         };
-        assert_eq!(with_table(true, same).1, ["said", "no  (×3)"]);
+        assert_eq!(with_table(true, same).1.lines, ["said", "no  (×3)"]);
     }
 
     #[test]
     fn nothing_is_noted_where_nobody_reads_it() {
         let unwanted = || row(|| -> [String; 1] { panic!("nobody asked") });
-        assert!(with_table(false, unwanted).1.is_empty());
+        assert!(with_table(false, unwanted).1.lines.is_empty());
     }
 }

@@ -1,14 +1,14 @@
 //! Describes faults and operations in words.
 
 use std::collections::HashMap;
+use std::mem::discriminant;
 
+use super::fault_list::Likeness;
 use crate::basics::fingerprint::{fingerprint, rounded};
-use crate::fault::Fault;
-use crate::plan::{MessageKey, TimerKey};
-use crate::trace::{Fate, Trace, TraceMessage, TraceSpan, TraceSpanKind};
+use crate::plan::{Fault, MessageKey, TimerKey};
+use crate::trace::{EventKind, Fate, Note, Trace, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::world::LATENCY;
 use crate::{FaultKind, NodeId, Time};
-use formats::event::{EventKind, Note};
 use formats::label::label;
 use formats::micros::micros_in_words;
 
@@ -39,10 +39,10 @@ impl Names<'_> {
     /// Returns when a timer with this key first fired, and its label.
     fn timer(&self, key: TimerKey) -> Option<(Time, String)> {
         let events = &self.trace?.events;
-        events.iter().find_map(|event| match event.kind() {
+        events.iter().find_map(|event| match &event.what {
             EventKind::Timer { timer }
                 if event.node == Some(key.node.index())
-                    && rounded(fingerprint(timer)) == rounded(key.timer) =>
+                    && rounded(fingerprint(timer.as_str())) == rounded(key.timer) =>
             {
                 Some((event.at, label(timer)))
             }
@@ -64,6 +64,46 @@ impl Names<'_> {
         }
     }
 
+    /// Returns what the fault shares with those whose sentences differ only in their numbers.
+    pub fn likeness(&self, fault: &Fault) -> Likeness {
+        let mut fate = None;
+        let label = match fault {
+            Fault::Lose { message } | Fault::Duplicate { message, .. } => {
+                self.message(*message).map(|sent| sent.label.clone())
+            }
+            Fault::Delay { message, .. } => self.message(*message).map(|sent| {
+                if matches!(sent.fate, Fate::Cut(_) | Fate::NodeDown(_)) {
+                    fate = Some(discriminant(&sent.fate));
+                }
+                sent.label.clone()
+            }),
+            Fault::Late { timer, .. } => self.timer(*timer).map(|(_, label)| label),
+            _ => None,
+        };
+        let variant = |label: String| {
+            let name = label.split([' ', '(']).next().unwrap_or_default();
+            name.starts_with(char::is_alphabetic)
+                .then(|| name.to_owned())
+        };
+
+        Likeness {
+            variant: discriminant(fault),
+            nodes: fault.nodes(),
+            subject: label.and_then(variant),
+            fate,
+            is_special: matches!(
+                fault,
+                Fault::Partition { one_way: true, .. }
+                    | Fault::Crash { sync: Some(_), .. }
+                    | Fault::Pause {
+                        messages_last: true,
+                        ..
+                    }
+            ),
+            has_length: fault.length().is_some(),
+        }
+    }
+
     /// Describes the fault in a sentence without its period.
     pub fn fault(&self, fault: &Fault) -> String {
         match self.broken_assumption(fault).and_then(Note::on_fault) {
@@ -72,7 +112,7 @@ impl Names<'_> {
         }
     }
 
-    fn broken_assumption(&self, fault: &Fault) -> Option<Note<'_>> {
+    fn broken_assumption(&self, fault: &Fault) -> Option<&Note> {
         let (what, begins) = match *fault {
             Fault::Crash { node, at, .. } => (TraceSpanKind::Down { node: node.index() }, at),
             Fault::Pause { node, start, .. } => {
@@ -100,10 +140,6 @@ impl Names<'_> {
         self.trace?.note_on(spans.min_by_key(|span| span.from)?)
     }
 
-    #[deny(
-        clippy::wildcard_enum_match_arm,
-        reason = "a new fault needs its own arm"
-    )]
     fn ordinary_fault(&self, fault: &Fault) -> String {
         match fault {
             Fault::Lose { message } => {
@@ -280,7 +316,6 @@ impl Names<'_> {
                 }
             }
             Fault::ClusterSize { last } => format!("the cluster has {} nodes", last.index() + 1),
-            _ => unreachable!("every fault has an arm"),
         }
     }
 
@@ -342,7 +377,7 @@ impl Names<'_> {
         if let Some(Note::TornWrite(_)) = self.broken_assumption(&crash) {
             return false;
         }
-        let crashes = trace.events.iter().find_map(|event| match event.kind() {
+        let crashes = trace.events.iter().find_map(|event| match &event.what {
             EventKind::Crash { lost } if event.node == Some(node.index()) && event.at >= *at => {
                 Some(lost)
             }
@@ -369,9 +404,9 @@ impl Names<'_> {
         // The node may have restarted at the very end of the run.
         let last = self.trace?.events.iter().rev().find(|event| {
             event.node == Some(node.index())
-                && (event.kind() == EventKind::Restart || event.kind().takes_down())
+                && (event.what == EventKind::Restart || event.what.takes_down())
         });
-        let back = last.filter(|event| event.kind() == EventKind::Restart);
+        let back = last.filter(|event| event.what == EventKind::Restart);
         Some((from, until.or(back.map(|event| event.at))))
     }
 
@@ -381,10 +416,10 @@ impl Names<'_> {
         let events = self.trace.iter().flat_map(|trace| &trace.events);
         let mut later = events
             .filter(|event| event.node == Some(node.index()))
-            .skip_while(|event| (event.at, event.kind()) != (lost, EventKind::MachineLoss))
+            .skip_while(|event| event.at != lost || event.what != EventKind::MachineLoss)
             .skip(1)
-            .take_while(|event| event.kind() != EventKind::MachineLoss);
-        let mut next = |kind| Some(later.find(|event| event.kind() == kind)?.at);
+            .take_while(|event| event.what != EventKind::MachineLoss);
+        let mut next = |kind| Some(later.find(|event| event.what == kind)?.at);
         (
             next(EventKind::Restart),
             next(EventKind::Note(Note::Rebuilt)),

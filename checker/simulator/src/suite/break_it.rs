@@ -14,17 +14,16 @@ use crate::basics::panics::{catch, tidy};
 use crate::examine::{
     Cause, Experiment, Failure, FaultChoice, Input, Operation, Outcome, Settings, Watch, classify,
 };
-use crate::fault::Fault;
 use crate::faults::Faults;
 use crate::history::History;
 use crate::node::payload::Payload;
 use crate::node::store::Typed;
+use crate::plan::Fault;
 use crate::suite::run::{finish, world};
 use crate::suite::scenario::default_names;
 use crate::world::{Actor, Limits, Make, Shell, World};
-use crate::{Node, NodeId, Simulation, Time, harness, plan, secs};
+use crate::{Node, NodeId, Simulation, Time, harness, secs};
 use formats::micros::{micros, micros_in_words};
-use formats::released::faults::decode;
 
 /// Creates a scenario that judges a plan of faults instead of a node. Under the plan, the nodes that `wrong` makes must
 /// break their promise. The nodes that `right` makes must keep it and keep working.
@@ -177,7 +176,7 @@ struct Ask<Q> {
 
 type Holds<Q, A> = Box<dyn Fn(&History<Q, A>) -> Result<String, String>>;
 type Lives<Q, A> = Box<dyn Fn(&History<Q, A>) -> Result<(), String>>;
-type Plan = Box<dyn Fn() -> Vec<plan::Fault>>;
+type Plan = Box<dyn Fn() -> Vec<Fault>>;
 
 impl<W, R> BreakIt<W, R>
 where
@@ -252,11 +251,11 @@ where
     ///
     /// # Panics
     /// If the plan does not do what it should, which fails the test.
-    pub fn check(self, plan: impl Fn() -> Vec<plan::Fault> + 'static) {
+    pub fn check(self, plan: impl Fn() -> Vec<Fault> + 'static) {
         harness::conclude(&self.ready(plan));
     }
 
-    pub(crate) fn ready(self, plan: impl Fn() -> Vec<plan::Fault> + 'static) -> Ready<W, R> {
+    pub(crate) fn ready(self, plan: impl Fn() -> Vec<Fault> + 'static) -> Ready<W, R> {
         Ready {
             described: self,
             plan: Box::new(plan),
@@ -288,7 +287,7 @@ where
     fn written(&self) -> &Result<Vec<Fault>, Failure> {
         self.written.get_or_init(|| {
             let suite = &self.described.settings.suite;
-            catch(|| decode(&(self.plan)())).map_err(|caught| classify(caught, false, suite))
+            catch(|| (self.plan)()).map_err(|caught| classify(caught, false, suite))
         })
     }
 
@@ -343,8 +342,7 @@ where
         for fault in faults {
             if let Fault::LoseMachine { node, .. } = fault {
                 return Some(format!(
-                    "the crash of {node} has `sync: Some(u32::MAX)`, which stands for the loss of \
-                     its machine; this scenario does not allow that"
+                    "{node} loses its machine; this scenario does not allow that"
                 ));
             }
             match fault.kind() {
@@ -357,8 +355,7 @@ where
                 }
                 None => {
                     return Some(format!(
-                        "{:?} concerns a single message or a disk, and cannot be planned",
-                        plan::Fault::from(fault)
+                        "{fault:?} concerns a single message or a disk, and cannot be planned"
                     ));
                 }
             }
@@ -378,8 +375,7 @@ where
         let (count, lasting) = (described.settings.names.len(), micros(described.lasting));
         if fault.nodes().iter().any(|node| node.index() >= count) {
             return Some(format!(
-                "a fault names a node that does not exist: {:?}",
-                plan::Fault::from(fault)
+                "a fault names a node that does not exist: {fault:?}"
             ));
         }
         if let Some(flaw) = fault.flaw() {

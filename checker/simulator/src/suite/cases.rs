@@ -149,7 +149,7 @@ impl<T: Clone + Debug + Serialize + DeserializeOwned + 'static> Experiment for R
     fn draw(&self, size: usize, seed: u64) -> Vec<Operation> {
         let steps = (self.generate)(&mut Random::from_seed(seed), size);
         let operation = |step| Operation {
-            client: 0,
+            client: Some(0),
             node: NodeId::new(0),
             at: Time::ZERO,
             request: Rc::new(step),
@@ -172,12 +172,7 @@ impl<T: Clone + Debug + Serialize + DeserializeOwned + 'static> Experiment for R
             .collect();
         if let Journaling::To(journal) = &watch.journal {
             let with = &format!("{steps:?}");
-            journal(Announcement::Entering {
-                node: "",
-                callback: "the function under test",
-                with,
-                at: Time::ZERO,
-            });
+            journal(Announcement::EnteringFunction { with });
         }
         let (result, table) = with_table(watch.trace, || catch(|| (self.check)(&steps)));
         if let (Journaling::To(journal), Ok(())) = (&watch.journal, &result) {

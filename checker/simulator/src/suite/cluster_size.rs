@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use crate::basics::random::combine;
 use crate::examine::{FaultChoice, Input, Settings};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::{NodeId, Random};
 
 /// The numbers of nodes that a scenario allows.

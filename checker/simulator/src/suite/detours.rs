@@ -9,7 +9,6 @@ use crate::examine::{DetourSettings, Operation};
 use crate::plan::Detour;
 use crate::world::{Caller, Leaving};
 use crate::{Faults, Node, NodeId, Random, Simulation};
-use formats::event::ClientKind;
 
 /// Runs that leave a scenario where the nodes do something rare. Pass them to
 /// [`Scenario::detours`](crate::Scenario::detours).
@@ -145,9 +144,7 @@ impl<N: Node> Detours<N> {
         }
         sim.world.scheduler.begin_detour();
         let mut mended = Some(detour.mended);
-        let calls = operations
-            .iter()
-            .filter(|it| ClientKind::of(it.client) != ClientKind::Planned);
+        let calls = operations.iter().filter(|it| it.client.is_none());
         for call in calls.map(Some).chain([None]) {
             let at = call.map_or(detour.until, |call| call.at);
             if let Some(mended) = mended.take_if(|mended| *mended <= at) {

@@ -7,7 +7,7 @@ use formats::order::OrderBy;
 use crate::Node;
 use crate::history::{CallOutcome, CallRecord, History};
 use crate::node::payload::unwrap;
-use crate::world::{CallState, Status, UNSEEN, World};
+use crate::world::{CallState, Status, World};
 
 /// Returns all calls, in the order in which they reached their nodes.
 pub(super) fn by_arrival(world: &World) -> Vec<&CallState> {
@@ -24,7 +24,7 @@ pub(super) fn history_of<N: Node>(
     let mut records: Vec<CallRecord<N::Request, N::Response>> = Vec::new();
     for call in calls {
         let Some(called) = call.called else { continue };
-        if call.client == UNSEEN || call.node.index() >= world.nodes.count() {
+        if call.is_peek || call.node.index() >= world.nodes.count() {
             continue;
         }
         let outcome = match &call.status {
@@ -37,7 +37,7 @@ pub(super) fn history_of<N: Node>(
         };
         let request = unwrap(Rc::clone(&call.request));
         records.push(CallRecord {
-            client: call.client,
+            client: call.client.number(),
             node: call.node,
             request,
             called,

@@ -5,10 +5,8 @@ pub(crate) mod cases;
 pub(crate) mod clients;
 mod cluster_size;
 pub(crate) mod costs;
-mod deprecated;
 pub(crate) mod detours;
 #[doc(hidden)]
-pub mod example;
 mod histories;
 pub(crate) mod referee;
 pub(crate) mod replayer;

@@ -11,21 +11,21 @@ use super::simulation::{Always, Check, Contract};
 use crate::basics::json::from_json;
 use crate::basics::panics::catch;
 use crate::basics::safety::{self, Property};
-use crate::evidence::Evidence;
+use crate::diagram::Diagram;
 use crate::examine::{
     Cause, Experiment, Explorable, Failure, FaultChoice, Input, Journaling, Operation, Outcome,
     Settings, Watch, classify,
 };
-use crate::fault::Fault;
 use crate::faults::{LoadLimits, Nemesis, Pattern};
 use crate::node::payload::Payload;
 use crate::node::store::{Store, Typed};
+use crate::plan::Fault;
+use crate::trace::{EventKind, Trace};
 use crate::world::{
     Copying, Eventful, Lies, Limits, Make, Setup, Treatments, Weather, World, ignored,
     shorten_outages,
 };
 use crate::{Blame, Detours, Node, NodeId, Random, Scope, Simulation, Time, Workload, secs};
-use formats::event::ClientKind;
 
 /// How long after the last operation a fault can still begin, in microseconds.
 const AFTERMATH: u64 = 100_000;
@@ -118,13 +118,14 @@ impl<N: Node> Ready<N> {
 
     fn start(&self, world: &mut World, input: &Input) {
         world.start();
-        let is_planned = |it: &&Operation| {
-            input.detour.is_none() || ClientKind::of(it.client) == ClientKind::Planned
-        };
-        for operation in input.operations.iter().filter(is_planned) {
+        for operation in &input.operations {
+            // A detour makes its own calls.
+            let Some(client) = operation.client else {
+                continue;
+            };
             let request = Rc::clone(&operation.request);
             let at = operation.at.as_micros();
-            world.plan_call(operation.client, operation.node, at, self.patience, request);
+            world.plan_call(client, operation.node, at, self.patience, request);
         }
     }
 
@@ -179,7 +180,7 @@ impl<N: Node> Experiment for Ready<N> {
             .operations
             .into_iter()
             .map(|operation| Operation {
-                client: operation.client,
+                client: Some(operation.client),
                 node: operation.node,
                 at: operation.at,
                 request: Rc::new(operation.request),
@@ -516,12 +517,9 @@ fn nemesis_plan(world: &mut World, input: &Input, size_fault: Option<Fault>) -> 
         return None;
     };
     world.close_unplanned();
-    let calls = world
-        .calls()
-        .iter()
-        .filter(|call| ClientKind::of(call.client) == ClientKind::Planned);
+    let calls = world.calls().iter().filter(|call| call.client.is_planned());
     let operations = calls.map(|call| Operation {
-        client: call.client,
+        client: Some(call.client.number()),
         node: call.node,
         at: Time::from_micros(call.earliest),
         request: Rc::clone(&call.request),
@@ -570,7 +568,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         eventful: world.observers.eventful.take(),
         targets: world.take_targets(),
         sightings: world.observers.sightings.take(),
-        table: Vec::new(),
+        table: Diagram::default(),
         chart: None,
         replay: None,
         trace: world.into_trace(text, blame),
@@ -579,13 +577,14 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
 
     if !cfg!(target_family = "wasm")
         && let (Some(conflict), Some(trace)) = (&outcome.conflict, &mut outcome.trace)
+        && is_failed_check(trace)
     {
-        conflict.assertion.store(trace);
+        trace.failure.assertion = Some(conflict.assertion.clone());
     }
 
     // Only a run with a trace becomes a story.
     if let (Some(failure), Some(trace)) = (&outcome.failure, &outcome.trace) {
-        let blamed = || Evidence::of(trace).map(|evidence| evidence.kind);
+        let blamed = || trace.evidence().map(|evidence| evidence.kind);
         match failure.cause {
             Cause::Always(..) => safety::note(&failure.text, Some(Property::Safety), blamed),
             Cause::Assertion(..) => safety::note(&failure.text, checked, blamed),
@@ -593,4 +592,10 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         }
     }
     outcome
+}
+
+/// Returns whether the run ended because a check failed, and not in a node's panic.
+fn is_failed_check(trace: &Trace) -> bool {
+    let mut events = trace.events.iter().rev();
+    events.any(|event| event.node.is_none() && matches!(event.what, EventKind::Violation { .. }))
 }

@@ -34,7 +34,6 @@ pub fn scenario<N: Node>(make: impl Fn(NodeId) -> N + 'static) -> Scenario<N> {
         witnesses: Vec::new(),
         explored: None,
         detours: None,
-        after_check: None,
         contract: None,
     }
 }
@@ -136,8 +135,6 @@ pub struct Scenario<N: Node> {
     witnesses: Vec<Witness<N>>,
     explored: Option<(Scope, Copying)>,
     detours: Option<Detours<N>>,
-    /// Judges each run that the suite's own check has accepted.
-    pub(super) after_check: Option<Check<N>>,
 }
 
 impl<N: Node> Scenario<N> {
@@ -372,8 +369,8 @@ impl<N: Node> Scenario<N> {
         self
     }
 
-    /// Replaces the detours with hand-built ones. New suites use [`Scenario::detour_runs`].
-    #[doc(hidden)]
+    /// Replaces the detours with hand-built ones, for a scenario without a specification or with a
+    /// last check of its own. Otherwise, [`Scenario::detour_runs`] is enough.
     pub fn detours(mut self, detours: Detours<N>) -> Self {
         self.settings.detours = Some(detours.settings.clone());
         self.detours = Some(detours);
@@ -434,13 +431,7 @@ impl<N: Node> Scenario<N> {
             explored: self.explored,
             detours: self.detours,
             contract: self.contract,
-            check: match self.after_check {
-                None => check,
-                Some(after) => Box::new(move |sim| {
-                    check(sim);
-                    after(sim);
-                }),
-            },
+            check,
         }
     }
 }

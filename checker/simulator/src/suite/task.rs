@@ -92,8 +92,11 @@ impl Task {
             place,
             run: Run::Answer,
             faults: Vec::new(),
+            fault_count: 0,
+            folded_faults: None,
             operations: Vec::new(),
             operation_noun: String::new(),
+            rows: miss.drawing.len(),
             diagram: miss.drawing,
             plan: Plan {
                 format: PLAN_FORMAT,

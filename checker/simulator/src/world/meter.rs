@@ -14,7 +14,7 @@ use super::traffic::{IdleTraffic, Trend};
 use crate::basics::panics::SuiteAtFault;
 use crate::basics::pulse;
 use crate::basics::work::{self, EVENT_COST};
-use crate::fault::Fault;
+use crate::plan::Fault;
 
 /// The work between two checks.
 const CHECK_EVERY: u64 = 32;

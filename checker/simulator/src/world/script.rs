@@ -1,12 +1,11 @@
 //! Faults that no plan has scheduled: those of a check's script, and those that the nemesis chooses
 //! during a run. The latter are listed like planned ones, so that a plan can repeat the run.
 
-use formats::event::EventKind;
+use formats::trace::EventKind;
 
 use super::network::SCRIPTED;
 use super::{Weather, World};
-use crate::fault::Fault;
-use crate::plan::MessageKey;
+use crate::plan::{Fault, MessageKey};
 use crate::{NodeId, Time};
 
 impl World {

@@ -4,8 +4,8 @@ use std::cell::Cell;
 
 use serde_json::{Value, json};
 
+use super::World;
 use super::scheduler::Event;
-use super::{UNSEEN, World};
 use crate::Time;
 use formats::label::{LONGEST, label};
 
@@ -68,7 +68,7 @@ impl World {
     /// Returns whether a reader would notice the event. Canceled timers, for example, stay in the queue.
     fn is_visible(&self, event: &Event) -> bool {
         match event {
-            Event::Ask { call } => self.calls()[*call].client != UNSEEN,
+            Event::Ask { call } => !self.calls()[*call].is_peek,
             Event::Begin { .. } | Event::End { .. } | Event::Restart { .. } => {
                 !self.plan.is_healed()
             }
@@ -87,7 +87,7 @@ impl World {
             "events": EVENTS.get(),
             "checking": self.phases.is_checking,
             "healed": self.plan.is_healed(),
-            "happened": formats::released::faults::encode(self.observers.history.happened()),
+            "happened": self.observers.history.happened(),
         });
         if !cfg!(target_family = "wasm")
             && let Some(conflict) = self.assertions.conflict()
@@ -107,8 +107,8 @@ impl World {
         });
         snapshot["nodes"] = nodes.collect();
         let calls = self.calls().iter();
-        let open = calls.filter(|call| call.client != UNSEEN && call.is_pending());
-        snapshot["busy"] = open.map(|call| call.client).collect();
+        let open = calls.filter(|call| !call.is_peek && call.is_pending());
+        snapshot["busy"] = open.map(|call| json!(call.client)).collect();
         let mut pending = Vec::new();
         for (place, event) in self.scheduler.queue.waiting() {
             if self.is_visible(event) {

@@ -4,8 +4,7 @@ use formats::order::OrderBy;
 
 use crate::basics::fingerprint::rounded;
 use crate::basics::random::{combine, mix};
-use crate::fault::Fault;
-use crate::plan::MessageKey;
+use crate::plan::{Fault, MessageKey};
 
 /// The source of message faults.
 pub(crate) enum Weather {

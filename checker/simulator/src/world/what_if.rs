@@ -14,7 +14,7 @@ use super::nodes::Slot;
 use super::observers::Observers;
 use super::scheduler::{Event, Scheduler};
 use crate::{NodeId, Time};
-use formats::event::Note;
+use formats::trace::Note;
 
 /// An assumption that [`Scenario::what_if`](crate::Scenario::what_if) breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,7 +94,7 @@ impl BrokenAssumption {
         if *durable != kept {
             *durable = kept;
             let now = scheduler.time();
-            observers.force_note(node, Note::BrokenAssumption(words), now);
+            observers.force_note(node, Note::BrokenAssumption(words.to_owned()), now);
             observers.writes_are_undone(node, Time::from_micros(lost_from), now);
         }
     }
@@ -123,7 +123,7 @@ impl BrokenAssumption {
         }
         observers.force_note(
             node,
-            Note::BrokenAssumption("clock stops"),
+            Note::BrokenAssumption("clock stops".to_owned()),
             scheduler.time(),
         );
     }
@@ -142,7 +142,7 @@ impl BrokenAssumption {
             && offset.unsigned_abs() >= micros(bound).max(1)
         {
             let words = format!("breaks the {} bound", micros_in_words(micros(bound)));
-            observers.force_note(node, Note::BrokenAssumption(&words), now);
+            observers.force_note(node, Note::BrokenAssumption(words), now);
         }
     }
 }

@@ -149,5 +149,5 @@ fn the_record_of_a_panic_names_its_callers() {
     fail("panics", &[("FAULTLINE_RECORD", record.to_str().unwrap())]);
 
     let record = fs::read_to_string(record).unwrap();
-    assert!(record.contains(r#"[\"entry\",\"next_term\""#), "{record}");
+    assert!(record.contains(r#"["entry","next_term""#), "{record}");
 }

@@ -81,6 +81,7 @@ fn a_fault_that_no_row_shows_is_said_once() {
     let mut unrecorded = recorded("duplicate");
     let late = "the timer `Retry` of stub-a fires 5 ms late";
     unrecorded.faults.push(late.to_owned());
+    unrecorded.fault_count += 1;
     assert_eq!(run(&broken(unrecorded)).matches(late).count(), 1);
 
     assert!(has_label(&run(&broken(recorded("skew"))), "Fault"));

@@ -22,6 +22,8 @@ pub struct Summary {
     /// An assertion that broke before the failure.
     pub assertion: Option<Observation>,
     pub observation: Observation,
+    /// The line of the observation that only a full report shows.
+    pub aside: Option<String>,
     pub promise: String,
     pub scenario: String,
     /// The faults that a trace does not record.
@@ -44,6 +46,7 @@ impl Summary {
         Some(Summary {
             assertion: Observation::of_earlier_assertion(story),
             observation: Observation::of(story, told),
+            aside: story.aside().map(str::to_owned),
             promise: if has_promise {
                 story.promise.clone()
             } else {
@@ -102,7 +105,12 @@ impl Debugger {
         lines.extend(headline.iter().map(|line| line.red().bold().to_string()));
         let below_headline = lines.len();
         if !rest.is_empty() {
-            let rest = abridged(rest, width.saturating_sub(2), most);
+            let rest = abridged(
+                rest,
+                summary.aside.as_deref(),
+                width.saturating_sub(2),
+                most,
+            );
             lines.extend(clipped(hanging("  ", "  ", &rest, width), width, most));
         }
         if !summary.warnings.is_empty() {

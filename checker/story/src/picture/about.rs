@@ -2,8 +2,8 @@
 
 use std::ops::Deref;
 
-use formats::assertion::BrokenAssertion;
 use formats::record::Story;
+use formats::trace::Trace;
 
 use crate::operations::Operations;
 use crate::words::lead_in;
@@ -50,7 +50,7 @@ impl About {
     pub fn story(exercise: &str, test: &str, title: &str, story: &Story, seen: &str) -> About {
         let mut told = Vec::new();
         let mut tell = |label: &str, text: &str| told.push((label.to_owned(), text.to_owned()));
-        let assertion = story.trace.as_ref().and_then(BrokenAssertion::of);
+        let assertion = story.trace.as_ref().and_then(Trace::broken_assertion);
         if let Some(assertion) = &assertion {
             tell("Assertion", &assertion.demand());
         }

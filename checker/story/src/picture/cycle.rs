@@ -1,7 +1,5 @@
-//! The dependency cycle of an isolation anomaly, which the check of transactions stores in the evidence.
+//! The dependency cycle of an isolation anomaly.
 
-use formats::evidence::Evidence;
-use formats::released::CheckMessage;
 use formats::trace::Trace;
 
 use crate::escape::html;
@@ -22,9 +20,9 @@ struct Dependency {
 impl Cycle {
     /// The cycle that the violation of a run reports, if any.
     pub fn of(trace: &Trace) -> Option<Cycle> {
-        let mut cycle = Evidence::of(trace).map_or_else(Vec::new, |it| it.cycle);
+        let cycle = &trace.failure.cycle;
         if cycle.is_empty() {
-            cycle = CheckMessage::of(trace).cycle()?;
+            return None;
         }
 
         let pairs = cycle.iter().zip(cycle.iter().cycle().skip(1));

@@ -1,8 +1,7 @@
 //! How a picture shows each kind of fault that lasts for a while.
 
 use formats::Time;
-use formats::event::EventKind;
-use formats::trace::{Trace, TraceSpan, TraceSpanKind};
+use formats::trace::{EventKind, Trace, TraceSpan, TraceSpanKind};
 
 use super::label::node_name;
 use super::style::{LabelStyle, Sign, Status};
@@ -29,7 +28,7 @@ pub enum FaultPlacement {
     /// Only its beginning has a row, because it ends when the next of its kind begins.
     InOneRow,
     /// In the rows of its node's events that pass these two tests.
-    AsEvents([fn(EventKind<'_>) -> bool; 2]),
+    AsEvents([fn(&EventKind) -> bool; 2]),
     /// Below the name of its node, because it is there from the start.
     InHeading,
 }

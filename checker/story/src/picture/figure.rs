@@ -11,7 +11,6 @@ use super::chart::chart;
 use super::cycle::Cycle;
 use super::debugger::{self, Budget};
 use super::label::one_line;
-use super::lanes;
 use super::layout::{Layout, layout, milliseconds};
 use super::moments::{Moments, is_violation, moments};
 use super::player_data::data;
@@ -273,7 +272,7 @@ fn calls(text: &mut String, trace: &Trace) {
         let _ = writeln!(
             text,
             "<tr><td>{}</td><td>{}</td><td><code>{}</code></td><td>{response}</td><td>{}</td><td>{answered}</td></tr>",
-            lanes::name(call.client),
+            call.client,
             html(&node),
             html(&one_line(&call.request)),
             milliseconds(call.called),

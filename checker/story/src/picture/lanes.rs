@@ -1,7 +1,6 @@
 //! Arranges clients side by side in lanes, each with its calls from top to bottom.
 
-use formats::event::ClientKind;
-use formats::trace::{Trace, TraceCall, caller};
+use formats::trace::{Client, Trace, TraceCall};
 
 /// The maximum number of lanes for clients. If there are more clients, they share lanes.
 const MOST: usize = 8;
@@ -18,17 +17,20 @@ pub struct Lanes {
 /// Gives every client its own lane, and the check as few lanes as its calls need. Calls in a lane do not overlap, unless
 /// there are too many to show. A call that is not shown takes up no lane.
 pub fn lanes(trace: &Trace, is_shown: &dyn Fn(usize) -> bool) -> Lanes {
-    let mut clients: Vec<usize> = trace
+    let mut clients: Vec<Client> = trace
         .calls
         .iter()
         .enumerate()
         .filter(|(index, _)| is_shown(*index))
         .map(|(_, call)| call.client)
-        .filter(|client| ClientKind::of(*client) == ClientKind::Planned)
+        .filter(|client| client.is_planned())
         .collect();
     clients.sort_unstable();
     clients.dedup();
-    let mut names: Vec<String> = clients.iter().map(usize::to_string).collect();
+    let mut names: Vec<String> = clients
+        .iter()
+        .map(|client| client.number().to_string())
+        .collect();
     let shared = clients.len() > MOST;
     if shared {
         clients.clear();
@@ -67,13 +69,8 @@ pub fn lanes(trace: &Trace, is_shown: &dyn Fn(usize) -> bool) -> Lanes {
     let has_detour = trace
         .calls
         .iter()
-        .any(|call| ClientKind::of(call.client) == ClientKind::Detour);
+        .any(|call| matches!(call.client, Client::Detour(_)));
     let name = if shared || has_detour { "" } else { "check" };
     names.resize(own + last.len(), name.to_owned());
     Lanes { of_call, names }
-}
-
-/// The name of a client in a sentence.
-pub fn name(client: usize) -> String {
-    caller(client)
 }

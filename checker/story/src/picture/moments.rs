@@ -1,9 +1,8 @@
 //! Orders the events of a run into rows: one for everything that the cursor can point to.
 
 use formats::Time;
-use formats::event::EventKind;
 use formats::order::OrderBy;
-use formats::trace::{Fate, Trace, TraceMessage, TraceSpanKind};
+use formats::trace::{EventKind, Fate, Trace, TraceMessage, TraceSpanKind};
 
 use super::faults::{Edge, FaultPlacement, fault_style};
 
@@ -33,7 +32,7 @@ impl MomentKind {
     /// The message that it shows.
     pub fn message(self, trace: &Trace) -> Option<usize> {
         match self {
-            MomentKind::Event(event) => match trace.events[event].kind() {
+            MomentKind::Event(event) => match trace.events[event].what {
                 EventKind::Deliver { message } => Some(message),
                 _ => None,
             },
@@ -45,7 +44,7 @@ impl MomentKind {
     /// The call whose request or response it shows.
     pub fn call(self, trace: &Trace) -> Option<usize> {
         match self {
-            MomentKind::Event(event) => match trace.events[event].kind() {
+            MomentKind::Event(event) => match trace.events[event].what {
                 EventKind::Request { call } | EventKind::Reply { call } => Some(call),
                 _ => None,
             },
@@ -207,7 +206,7 @@ fn window(trace: &Trace, all: &[Moment]) -> (usize, usize) {
 
 /// Whether this row shows the violation of the promise.
 pub fn is_violation(trace: &Trace, moment: &Moment) -> bool {
-    matches!(moment.what, MomentKind::Event(event) if matches!(trace.events[event].kind(), EventKind::Violation { .. }))
+    matches!(moment.what, MomentKind::Event(event) if matches!(trace.events[event].what, EventKind::Violation { .. }))
 }
 
 /// All rows in order. At the same time, rows are in the order of the events; a row without an event comes right after its
@@ -218,9 +217,9 @@ pub fn ordered(trace: &Trace) -> Vec<Moment> {
     let mut index = 0;
     while index < trace.events.len() {
         let event = &trace.events[index];
-        match event.kind() {
+        match event.what {
             EventKind::Start => {}
-            EventKind::Write { .. } | EventKind::Sync => {
+            EventKind::Write(_) | EventKind::Sync => {
                 let last = last_of_callback(trace, index);
                 add(event.at, index, 1, MomentKind::Disk(index, last));
                 index = last;
@@ -247,7 +246,7 @@ pub fn ordered(trace: &Trace) -> Vec<Moment> {
         let reached = trace
             .events
             .iter()
-            .any(|event| matches!(event.kind(), EventKind::Request { call } if call == index));
+            .any(|event| matches!(event.what, EventKind::Request { call } if call == index));
         if !reached {
             add(call.called, usize::MAX, index, MomentKind::Unreached(index));
         }
@@ -270,7 +269,7 @@ fn last_of_callback(trace: &Trace, first: usize) -> usize {
     let begin = &trace.events[first];
     let same = |index: &usize| {
         let event = &trace.events[*index];
-        matches!(event.kind(), EventKind::Write { .. } | EventKind::Sync)
+        matches!(event.what, EventKind::Write(_) | EventKind::Sync)
             && event.node == begin.node
             && event.at == begin.at
     };
@@ -289,8 +288,8 @@ pub fn callback_end(trace: &Trace, cause: usize) -> usize {
             || event.node == begin.node
                 && event.at == begin.at
                 && matches!(
-                    event.kind(),
-                    EventKind::Write { .. }
+                    event.what,
+                    EventKind::Write(_)
                         | EventKind::Sync
                         | EventKind::Reply { .. }
                         | EventKind::Note(_)

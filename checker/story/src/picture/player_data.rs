@@ -1,7 +1,6 @@
 //! The data that `player.js` needs to step through a diagram.
 
-use formats::event::EventKind;
-use formats::trace::Trace;
+use formats::trace::{EventKind, Trace};
 use serde::Serialize;
 
 use super::label::one_line;
@@ -112,7 +111,7 @@ fn call_rows(trace: &Trace, moments: &Moments) -> Vec<(i64, Option<i64>)> {
             Place::Above(row) => *row as i64 - 1,
             Place::After => continue,
         };
-        match event.kind() {
+        match event.what {
             EventKind::Request { call } if trace.calls[call].called == event.at => {
                 rows[call].0 = row
             }

@@ -1,11 +1,9 @@
 //! What a row shows, as a sentence: for the list of events, for screen readers, and where the pointer rests.
 
 use formats::Time;
-use formats::event::EventKind;
-use formats::trace::{Fate, Trace};
+use formats::trace::{EventKind, Fate, Trace};
 
 use super::label::{cut, message_label, node_name, one_line};
-use super::lanes;
 use super::layout::{disk_words, milliseconds};
 use super::moments::{Moment, MomentKind, edge};
 
@@ -31,9 +29,9 @@ pub fn sentence(trace: &Trace, moment: &Moment) -> String {
 /// The message, request, response or timer that the sentence for a row quotes.
 pub fn quotation(trace: &Trace, what: MomentKind) -> Option<String> {
     if let MomentKind::Event(event) = what {
-        match trace.events[event].kind() {
+        match &trace.events[event].what {
             EventKind::Timer { timer } => return Some(quoted(timer)),
-            EventKind::Reply { call } => return trace.calls[call].response.as_deref().map(quoted),
+            EventKind::Reply { call } => return trace.calls[*call].response.as_deref().map(quoted),
             _ => {}
         }
     }
@@ -63,7 +61,7 @@ pub fn main_clause(trace: &Trace, moment: &Moment) -> String {
         }
         MomentKind::Unreached(index) => {
             let call = &trace.calls[index];
-            let client = lanes::name(call.client);
+            let client = call.client;
             format!(
                 "{client} sends {} to {}, which does not receive it",
                 quoted(&call.request),
@@ -79,23 +77,19 @@ pub fn main_clause(trace: &Trace, moment: &Moment) -> String {
 fn event(trace: &Trace, index: usize) -> String {
     let event = &trace.events[index];
     let node = node(trace, event.node);
-    match event.kind() {
+    match &event.what {
         EventKind::Start => format!("{node} starts"),
         EventKind::Request { call } => {
-            let call = &trace.calls[call];
-            format!(
-                "{} sends {} to {node}",
-                lanes::name(call.client),
-                quoted(&call.request)
-            )
+            let call = &trace.calls[*call];
+            format!("{} sends {} to {node}", call.client, quoted(&call.request))
         }
         EventKind::Reply { call } => {
-            let call = &trace.calls[call];
+            let call = &trace.calls[*call];
             let response = quoted(call.response.as_deref().unwrap_or_default());
-            format!("{node} answers {}: {response}", lanes::name(call.client))
+            format!("{node} answers {}: {response}", call.client)
         }
         EventKind::Deliver { message } => {
-            let message = &trace.messages[message];
+            let message = &trace.messages[*message];
             let from = node_name(trace, message.from);
             let said = quoted(&message_label(message));
             match (message.copy_of, message.delayed) {
@@ -109,9 +103,9 @@ fn event(trace: &Trace, index: usize) -> String {
         }
         EventKind::Disconnect { peer } => format!("{node} is disconnected from {peer}"),
         EventKind::Timer { timer } => format!("{node}: timer {}", quoted(timer)),
-        EventKind::Write { .. } | EventKind::Sync => format!("{node}: disk"),
+        EventKind::Write(_) | EventKind::Sync => format!("{node}: disk"),
         EventKind::Note(note) => format!("{node}: {}", cut(&one_line(&note.to_string()), QUOTED)),
-        EventKind::Crash { lost: [] } => {
+        EventKind::Crash { lost } if lost.is_empty() => {
             format!("{node} crashes and loses its memory")
         }
         EventKind::Crash { lost } => {

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use formats::event::EventKind;
-use formats::trace::Trace;
+use formats::trace::{EventKind, Trace, Write};
 use serde::Serialize;
 
 use super::faults::fault_style;
@@ -55,13 +54,14 @@ impl States {
 #[derive(Default)]
 struct Disk {
     safe: BTreeMap<String, String>,
-    cached: BTreeMap<String, Option<String>>,
+    /// The unsynced writes, by their targets.
+    cached: BTreeMap<String, Write>,
 }
 
 impl Disk {
     fn settle(&mut self) {
-        for (key, value) in std::mem::take(&mut self.cached) {
-            match value {
+        for (key, write) in std::mem::take(&mut self.cached) {
+            match write.value {
                 Some(value) => self.safe.insert(key, value),
                 None => self.safe.remove(&key),
             };
@@ -74,8 +74,8 @@ impl Disk {
             .iter()
             .map(|(key, value)| (key, (Some(value), true)))
             .collect();
-        for (key, value) in &self.cached {
-            all.insert(key, (value.as_ref(), false));
+        for (key, write) in &self.cached {
+            all.insert(key, (write.value.as_ref(), false));
         }
         all.into_iter()
             .map(|(key, (value, safe))| {
@@ -188,7 +188,7 @@ fn step(row: i64, (status, state): (Status, Option<usize>), disk: &Disk) -> Step
 /// The state after the callback that begins with this event, if it is recorded at the disk events that follow.
 fn settled_in(trace: &Trace, event: usize) -> Option<&str> {
     let begin = &trace.events[event];
-    let begins = begin.kind().begins_callback() && begin.kind() != EventKind::Start;
+    let begins = begin.what.begins_callback() && begin.what != EventKind::Start;
     if !begins {
         return None;
     }
@@ -197,7 +197,7 @@ fn settled_in(trace: &Trace, event: usize) -> Option<&str> {
         .take_while(|next| {
             next.node == begin.node
                 && next.at == begin.at
-                && matches!(next.kind(), EventKind::Write { .. } | EventKind::Sync)
+                && matches!(next.what, EventKind::Write(_) | EventKind::Sync)
         })
         .find_map(|next| next.node.and(next.state.as_deref()))
 }
@@ -223,17 +223,17 @@ impl StateTracker {
             let Some(node) = event.node.filter(|node| *node < disks.len()) else {
                 continue;
             };
-            match event.kind() {
+            match &event.what {
                 // If the state is not recorded, the last recorded one still applies, even from before a crash.
                 EventKind::Start | EventKind::Restart => current[node].0 = Status::Up,
-                EventKind::Write { key, value } => {
-                    disks[node]
-                        .cached
-                        .insert(key.to_owned(), value.map(str::to_owned));
+                EventKind::Write(write) => {
+                    disks[node].cached.insert(write.target(), write.clone());
                 }
                 EventKind::Sync => disks[node].settle(),
                 EventKind::Crash { lost } => {
-                    disks[node].cached.retain(|key, _| !lost.contains(key));
+                    disks[node]
+                        .cached
+                        .retain(|_, write| !lost.contains(&write.key));
                     disks[node].settle();
                     current[node].0 = Status::Down;
                 }

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use formats::Time;
 use formats::record::Story;
 use formats::trace::{
-    Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceEventKind as Happens, TraceMessage,
-    TraceSpan, TraceSpanKind,
+    Client, EventKind as Happens, Fate, Note, TRACE_FORMAT, Trace, TraceCall, TraceEvent,
+    TraceMessage, TraceSpan, TraceSpanKind, Write,
 };
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -123,6 +123,7 @@ fn empty(nodes: usize) -> Trace {
         calls: Vec::new(),
         spans: Vec::new(),
         violation: None,
+        failure: Default::default(),
         chart: None,
         end: at(0),
     }
@@ -140,7 +141,11 @@ fn dense(nodes: usize, rounds: u64) -> Trace {
         for node in 0..nodes {
             let call = trace.calls.len();
             trace.calls.push(TraceCall {
-                client: if round % 5 == 4 { 1_000 } else { call % 5 },
+                client: if round % 5 == 4 {
+                    Client::Check(0)
+                } else {
+                    Client::Planned(call % 5)
+                },
                 node,
                 called: at(round),
                 answered: (!call.is_multiple_of(3)).then(|| at(round)),
@@ -186,13 +191,8 @@ fn dense(nodes: usize, rounds: u64) -> Trace {
             Happens::Timer {
                 timer: format!("Retry {{ {words} }}"),
             },
-            Happens::Note {
-                text: words.to_owned(),
-            },
-            Happens::Write {
-                key: words.to_owned(),
-                value: Some(words.to_owned()),
-            },
+            Happens::Note(Note::Noted(words.to_owned())),
+            Happens::Write(Write::whole(words, Some(words.to_owned()))),
             Happens::Sync,
             Happens::Crash {
                 lost: vec![words.to_owned()],
@@ -509,7 +509,7 @@ fn what_is_too_long_is_cut_around_the_violation_and_counted() {
         let text = format!("note {time}");
         trace
             .events
-            .push(event(time, Some(0), Happens::Note { text }));
+            .push(event(time, Some(0), Happens::Note(Note::Noted(text))));
         if time == 500 {
             trace.events.push(event(
                 time,
@@ -577,7 +577,10 @@ fn a_page_of_a_long_run_keeps_an_early_crash_and_describes_few_steps() {
 #[test]
 fn the_check_is_named_once_above_its_lanes() {
     let mut trace = dense(3, 2);
-    trace.calls.iter_mut().for_each(|call| call.client = 1_000);
+    trace
+        .calls
+        .iter_mut()
+        .for_each(|call| call.client = Client::Check(0));
     let layout = layout(&trace, &moments(&trace), 744.0);
     assert!(layout.lanes.len() > 1);
     assert_eq!(
@@ -599,9 +602,11 @@ fn what_learners_write_stays_text() {
     for event in &mut trace.events {
         event.state = Some(format!("{nasty} {}", "x".repeat(40_000)));
         match &mut event.what {
-            Happens::Note { text } | Happens::Violation { text } => *text = nasty.to_owned(),
+            Happens::Note(Note::Noted(text)) | Happens::Violation { text } => {
+                *text = nasty.to_owned()
+            }
             Happens::Timer { timer } => *timer = nasty.to_owned(),
-            Happens::Write { key, value } => {
+            Happens::Write(Write { key, value, .. }) => {
                 *key = nasty.to_owned();
                 *value = Some(nasty.to_owned());
             }

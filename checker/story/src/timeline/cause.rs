@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use formats::event::EventKind;
 use formats::selection::Blame;
-use formats::trace::{Fate, Trace, TraceSpanKind};
+use formats::trace::{EventKind, Fate, Trace, TraceSpanKind};
 
 use super::message_words::variant;
 use super::row::keys;
@@ -169,7 +168,7 @@ impl Run<'_> {
             if let Input::Message(message) = step.input {
                 let message = &self.trace.messages[message];
                 // What answers a message needs no answer itself.
-                let cause = message.cause.map(|cause| self.trace.events[cause].kind());
+                let cause = message.cause.map(|cause| &self.trace.events[cause].what);
                 let is_retry = matches!(
                     cause,
                     None | Some(EventKind::Timer { .. } | EventKind::Disconnect { .. })

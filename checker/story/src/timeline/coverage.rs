@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use formats::event::ClientKind;
 use formats::trace::{Fate, TraceSpanKind};
 
 use super::Timeline;
@@ -66,7 +65,7 @@ impl Timeline<'_> {
         // A story has a longer text for the request of a planned call.
         let is_cut_short = |call: &usize| {
             let call = &self.trace.calls[*call];
-            ClientKind::of(call.client) == ClientKind::Planned && call.request.contains('…')
+            call.client.is_planned() && call.request.contains('…')
         };
 
         let hidden = BTreeSet::from_iter(self.hidden_before_failure(rows).filter_map(call_of));

@@ -1,6 +1,6 @@
 //! What the rows of a table show when they have no room to spare.
 
-use formats::trace::TraceEventKind;
+use formats::trace::{EventKind, Write};
 
 use super::suspect_tests::Run;
 use super::tests::text;
@@ -14,15 +14,15 @@ fn tight_table(run: &Run) -> String {
 }
 
 fn stores(run: &mut Run, key: &str) {
-    let (key, value) = (key.to_owned(), Some("1".to_owned()));
+    let write = Write::whole(key, Some("1".to_owned()));
     run.0.end = run.0.events.last().unwrap().at;
-    run.event(0, TraceEventKind::Write { key, value }, "")
-        .event(0, TraceEventKind::Sync, "");
+    run.event(0, EventKind::Write(write), "")
+        .event(0, EventKind::Sync, "");
 }
 
 /// Makes the latest callback of `n0` send a message, which never arrives.
 fn acknowledges(run: &mut Run) {
-    let is_delivery = |kind: &TraceEventKind| matches!(kind, TraceEventKind::Deliver { .. });
+    let is_delivery = |kind: &EventKind| matches!(kind, EventKind::Deliver { .. });
     let mut message = run.0.messages.last().unwrap().clone();
     message.cause = run.0.events.iter().rposition(|it| is_delivery(&it.what));
     (message.from, message.to) = (0, 2);

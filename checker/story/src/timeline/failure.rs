@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use formats::evidence::Evidence;
-
 use super::Timeline;
 use super::steps::Input;
 
@@ -38,7 +36,7 @@ impl Timeline<'_> {
 
     /// The call that got a wrong response, or none in time.
     pub(super) fn find_failed_call(&self) -> Option<usize> {
-        if let Some(evidence) = Evidence::of(&self.trace) {
+        if let Some(evidence) = self.trace.evidence() {
             return evidence.calls.first().copied();
         }
         let answered = &self.steps[self.wrong?].answered;

@@ -165,7 +165,7 @@ impl<'t> Timeline<'t> {
             repetitions: loops::Repetitions::of(&trace, &steps),
             repeated_messages: OnceLock::new(),
             shapes: OnceLock::new(),
-            assertion: BrokenAssertion::of(&trace),
+            assertion: trace.broken_assertion().cloned(),
             suspect: None,
             failed_call: None,
             last_relevant: None,

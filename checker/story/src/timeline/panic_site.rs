@@ -3,8 +3,6 @@
 //! The names of functions come from the program's symbol table, so they have no line numbers, and
 //! inlined functions may be missing.
 
-use formats::panic_site::PanicSite;
-
 use super::Timeline;
 use super::changes::{elide, plain};
 use super::row::named;
@@ -18,7 +16,7 @@ const STATE: usize = 3_000;
 impl Timeline<'_> {
     /// The reader's functions that were running when a node panicked, if any are known.
     pub fn stack_of_panic(&self) -> Option<String> {
-        let (_, site) = PanicSite::of(&self.trace)?;
+        let site = self.trace.panic_site()?;
         if site.functions.is_empty() {
             return None;
         }
@@ -28,12 +26,12 @@ impl Timeline<'_> {
 
     /// The name and the fields of the node that panicked, if they are known.
     pub fn state_at_panic(&self) -> Option<String> {
-        let (node, site) = PanicSite::of(&self.trace)?;
+        let site = self.trace.panic_site()?;
         if site.state.is_empty() {
             return None;
         }
         let state = elide(&plain(&site.state), STATE);
-        let name = visible(self.trace.nodes.get(node)?);
+        let name = visible(self.trace.nodes.get(site.node)?);
         Some(format!(
             "{name} at the panic: {}",
             named(&self.trace, &state)

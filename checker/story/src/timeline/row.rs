@@ -181,7 +181,7 @@ fn has_crashed_since(trace: &Trace, message: &TraceMessage, step: &Step) -> bool
     between
         .unwrap_or_default()
         .iter()
-        .any(|event| event.node == Some(message.from) && event.kind().takes_down())
+        .any(|event| event.node == Some(message.from) && event.what.takes_down())
 }
 
 /// Keys of a disk, in words.

@@ -4,7 +4,7 @@
 
 use formats::analysis::CallSite;
 use formats::assertion::{BrokenAssertion, Form, Statement};
-use formats::event::EventKind;
+use formats::trace::EventKind;
 
 use super::Timeline;
 use super::changes::plain;
@@ -47,9 +47,8 @@ impl Timeline<'_> {
 
         let step = self.wrong?;
         let mut later = self.trace.events.iter().skip(self.steps[step].event);
-        let ends_inside = later.any(|event| {
-            event.node.is_some() && matches!(event.kind(), EventKind::Violation { .. })
-        });
+        let ends_inside = later
+            .any(|event| event.node.is_some() && matches!(event.what, EventKind::Violation { .. }));
         ends_inside.then_some(Suspect {
             step,
             reason: "the run ends inside it",
@@ -125,11 +124,5 @@ impl Timeline<'_> {
                 file: statement.file.clone(),
                 line: statement.line,
             })
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "a run does not show which invariant would help")]
-    pub fn suggested_assertion(&self) -> Option<&'static str> {
-        None
     }
 }

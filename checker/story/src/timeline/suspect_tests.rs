@@ -2,7 +2,9 @@
 
 use formats::Time;
 use formats::assertion::{Form, Statement};
-use formats::trace::{Fate, TRACE_FORMAT, TraceCall, TraceEvent, TraceEventKind, TraceMessage};
+use formats::trace::{
+    Client, EventKind, Fate, TRACE_FORMAT, TraceCall, TraceEvent, TraceMessage, Write,
+};
 
 use super::tests::text;
 use super::*;
@@ -20,20 +22,19 @@ impl Run {
             calls: Vec::new(),
             spans: Vec::new(),
             violation: None,
+            failure: Default::default(),
             end: Time::from_micros(0),
             chart: None,
         });
         for node in 0..3 {
-            run.event(node, TraceEventKind::Start, fields);
+            run.event(node, EventKind::Start, fields);
         }
         run
     }
 
     /// Without `fields`, the state stays as it is.
-    pub fn event(&mut self, node: usize, what: TraceEventKind, fields: &str) -> &mut Run {
-        if let TraceEventKind::Write { .. } | TraceEventKind::Sync | TraceEventKind::Reply { .. } =
-            what
-        {
+    pub fn event(&mut self, node: usize, what: EventKind, fields: &str) -> &mut Run {
+        if let EventKind::Write(_) | EventKind::Sync | EventKind::Reply { .. } = what {
             self.0.end = self.0.events.last().unwrap().at;
         }
         self.0.events.push(TraceEvent {
@@ -62,32 +63,31 @@ impl Run {
             delayed: None,
             cause: None,
         });
-        self.event(node, TraceEventKind::Deliver { message }, fields)
+        self.event(node, EventKind::Deliver { message }, fields)
     }
 
     fn answers(&mut self, request: &str, fields: &str) -> &mut Run {
         let call = self.0.calls.len();
         self.0.calls.push(TraceCall {
-            client: 0,
+            client: Client::Planned(0),
             node: 0,
             called: self.0.end,
             answered: Some(self.0.end),
             request: request.into(),
             response: Some("Done".into()),
         });
-        self.event(0, TraceEventKind::Request { call }, fields)
-            .event(0, TraceEventKind::Reply { call }, "")
+        self.event(0, EventKind::Request { call }, fields)
+            .event(0, EventKind::Reply { call }, "")
     }
 
     fn syncs(&mut self) -> &mut Run {
-        let (key, value) = ("state".into(), None);
-        self.event(0, TraceEventKind::Write { key, value }, "")
-            .event(0, TraceEventKind::Sync, "")
+        self.event(0, EventKind::Write(Write::whole("state", None)), "")
+            .event(0, EventKind::Sync, "")
     }
 
     fn restarts(&mut self, fields: &str) -> &mut Run {
-        self.event(0, TraceEventKind::Crash { lost: Vec::new() }, "")
-            .event(0, TraceEventKind::Restart, fields)
+        self.event(0, EventKind::Crash { lost: Vec::new() }, "")
+            .event(0, EventKind::Restart, fields)
     }
 
     pub fn timeline(&self) -> Timeline<'_> {
@@ -113,14 +113,14 @@ impl Run {
             ends_run: true,
         };
         self.fails();
-        assertion.store(&mut self.0);
+        self.0.failure.assertion = Some(assertion);
         self
     }
 
     fn fails(&mut self) {
         self.event(
             0,
-            TraceEventKind::Violation {
+            EventKind::Violation {
                 text: String::new(),
             },
             "",
@@ -181,7 +181,7 @@ fn a_panic_is_marked() {
     let mut run = Run::new("vote: 0");
     run.receives(1, "Ask", "").event(
         1,
-        TraceEventKind::Violation {
+        EventKind::Violation {
             text: String::new(),
         },
         "",

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use formats::trace::{Fate, TraceEventKind};
+use formats::trace::{EventKind, Fate, Write};
 
 use super::tests::{ALL, recorded, text};
 use super::*;
@@ -67,15 +67,12 @@ fn a_crash_at_a_sync_is_shown_inside_its_callback() {
     let crash = trace
         .events
         .iter()
-        .position(|it| matches!(it.what, TraceEventKind::Crash { .. }))
+        .position(|it| matches!(it.what, EventKind::Crash { .. }))
         .unwrap();
     let mut write = trace.events[crash].clone();
-    write.what = TraceEventKind::Write {
-        key: "x".into(),
-        value: None,
-    };
+    write.what = EventKind::Write(Write::whole("x", None));
     let mut timer = write.clone();
-    timer.what = TraceEventKind::Timer {
+    timer.what = EventKind::Timer {
         timer: "Flush".into(),
     };
     trace.events.splice(crash..crash, [timer, write]);

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use formats::trace::{Trace, TraceEventKind};
+use formats::trace::{EventKind, Trace};
 
 use super::changes::changes;
 use super::*;
@@ -151,11 +151,11 @@ fn in_a_crowd_the_quoted_call_is_listed_and_has_rows() {
     other.request = "Book(8)".to_owned();
     trace.calls.extend(vec![other; 12]);
     for event in &mut trace.events {
-        if let TraceEventKind::Violation { text } = &mut event.what {
+        if let EventKind::Violation { text } = &mut event.what {
             *text = "Expected Booked for Book(7).".to_owned();
         }
     }
-    assert!(formats::diagram::listed_calls(&trace).contains(&0));
+    assert!(formats::selection::listed_calls(&trace).contains(&0));
     let rows = first(&trace, 2);
     assert!(
         rows.iter()
@@ -169,7 +169,7 @@ fn of_calls_with_the_same_times_the_cited_one_is_marked() {
     let mut trace = recorded("leads/same-times");
     assert!(first(&trace, 1)[0].starts_with("s0 timer Answer(Call(1)"));
     for event in &mut trace.events {
-        if let TraceEventKind::Violation { text } = &mut event.what {
+        if let EventKind::Violation { text } = &mut event.what {
             *text = text.replace("Put('x', 2)", "Put('x', 1)");
         }
     }
@@ -301,7 +301,7 @@ fn evidence_counts_instead_of_the_text_unless_it_is_damaged() {
     use formats::evidence::{Evidence, FailureKind};
     let mut trace = recorded("leads/same-times");
     for (call, marked) in [(0, "Call(0)"), (1, "Call(1)"), (99, "Call(1)")] {
-        Evidence::new(FailureKind::WrongAnswer, vec![call], vec![0]).store(&mut trace);
+        trace.failure.evidence = Some(Evidence::new(FailureKind::WrongAnswer, vec![call], vec![0]));
         assert!(first(&trace, 1)[0].starts_with(&format!("s0 timer Answer({marked}")));
     }
 }

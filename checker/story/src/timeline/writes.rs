@@ -2,60 +2,54 @@
 
 use std::collections::BTreeMap;
 
-use formats::event::DiskKey;
-
-/// A write of a value, or a removal.
-type Write = (String, Option<String>);
+use formats::trace::{ListPart, Write};
 
 /// For each key, the writes to it or to its entries that no later one has replaced, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Writes(BTreeMap<String, Vec<Write>>);
 
 impl Writes {
-    pub fn add(&mut self, key: String, value: Option<String>) {
-        let own = self.0.entry(list_of(&key).to_owned()).or_default();
+    pub fn add(&mut self, write: Write) {
+        let own = self.0.entry(write.key.clone()).or_default();
         // The entries of a list are in ascending order, so those that are replaced are the last.
-        while own.pop_if(|(earlier, _)| replaces(&key, earlier)).is_some() {}
-        own.push((key, value));
+        while own
+            .pop_if(|earlier| replaces(write.part, earlier.part))
+            .is_some()
+        {}
+        own.push(write);
     }
 
     /// Moves all of `later` to the end.
     pub fn append(&mut self, later: &mut Writes) {
-        for (key, value) in std::mem::take(&mut later.0).into_values().flatten() {
-            self.add(key, value);
+        for write in std::mem::take(&mut later.0).into_values().flatten() {
+            self.add(write);
         }
     }
 
     /// The value of a key, if a single write determines it.
     pub fn value(&self, key: &str) -> Option<&str> {
-        let (last, value) = self.0.get(key)?.last()?;
-        value.as_deref().filter(|_| last == key)
+        let last = self.0.get(key)?.last()?;
+        last.value.as_deref().filter(|_| last.part.is_none())
     }
 
     /// The writes to a key or to its entries, in words.
     pub fn words(&self, key: &str) -> Vec<String> {
         let own = self.0.get(key).into_iter().flatten();
-        own.map(|(key, value)| match value {
-            Some(value) => format!("{key}={}", value.replace('"', "")),
-            None => format!("{key} (removed)"),
+        own.map(|write| match &write.value {
+            Some(value) => format!("{}={}", write.target(), value.replace('"', "")),
+            None => format!("{} (removed)", write.target()),
         })
         .collect()
     }
 }
 
-/// The list that a key is an entry of, or else the key.
-pub fn list_of(key: &str) -> &str {
-    DiskKey::decode(key).name()
-}
-
-/// Whether a write replaces an earlier one to the same list or key.
-fn replaces(key: &str, earlier: &str) -> bool {
-    match (DiskKey::decode(key), DiskKey::decode(earlier)) {
-        (DiskKey::Whole(_), _) => true,
-        (
-            DiskKey::Tail { from, .. },
-            DiskKey::Entry { index, .. } | DiskKey::Tail { from: index, .. },
-        ) => index >= from,
-        _ => key == earlier,
+/// Whether a write to this part of a key replaces an earlier one to the same key.
+fn replaces(part: Option<ListPart>, earlier: Option<ListPart>) -> bool {
+    match (part, earlier) {
+        (None, _) => true,
+        (Some(ListPart::Tail(from)), Some(ListPart::Entry(index) | ListPart::Tail(index))) => {
+            index >= from
+        }
+        _ => part == earlier,
     }
 }

@@ -165,7 +165,7 @@ fn in_checks(broken: &str) -> String {
         .next()
         .unwrap_or_default()
         .trim_end_matches(['.', ':']);
-    let found = match formats::released::expected_and_actual(line) {
+    let found = match formats::check_message::expected_and_actual(line) {
         Some((expected, actual)) => {
             let but = if actual.contains(" but ") {
                 ";"

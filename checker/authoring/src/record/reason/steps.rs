@@ -6,9 +6,8 @@ use std::collections::BTreeMap;
 use formats::Time;
 use formats::callbacks::callbacks;
 use formats::diagram::drawn;
-use formats::event::EventKind;
 use formats::label::{compact, label};
-use formats::trace::{Gap, Trace, TraceMessage};
+use formats::trace::{EventKind, Gap, Trace, TraceMessage};
 use story::timeline::elide;
 
 /// The maximum length of a value in a sentence.
@@ -77,16 +76,16 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             continue;
         }
         let mut timer = None;
-        let (kind, input) = match event.kind() {
+        let (kind, input) = match &event.what {
             EventKind::Request { call } => {
-                let request = &trace.calls[call].request;
+                let request = &trace.calls[*call].request;
                 (
                     request.clone(),
                     format!("{node} receives the call {}", code(request)),
                 )
             }
             EventKind::Deliver { message } => {
-                let message = &trace.messages[message];
+                let message = &trace.messages[*message];
                 let (text, from) = (words(message), &trace.nodes[message.from]);
                 let copy = message.copy_of.map_or("", |_| "a duplicate of ");
                 let from = if from == node { "itself" } else { from };
@@ -120,7 +119,7 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             (other.at, other.node) == (event.at, event.node)
         });
         let others =
-            own.filter_map(|index| output(trace, event.kind(), index, events.contains(&index)));
+            own.filter_map(|index| output(trace, &event.what, index, events.contains(&index)));
         let count = counts.entry((event.at, node, kind.clone())).or_insert(0);
         steps.push(Step {
             key: Key {
@@ -139,11 +138,11 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
     steps
 }
 
-fn output(trace: &Trace, input: EventKind<'_>, event: usize, is_drawn: bool) -> Option<Output> {
-    let (kind, text, target) = match trace.events[event].kind() {
+fn output(trace: &Trace, input: &EventKind, event: usize, is_drawn: bool) -> Option<Output> {
+    let (kind, text, target) = match &trace.events[event].what {
         EventKind::Reply { call } => {
-            let is_input = input == EventKind::Request { call };
-            let call = &trace.calls[call];
+            let is_input = *input == EventKind::Request { call: *call };
+            let call = &trace.calls[*call];
             let request = if is_input { "" } else { &call.request };
             (Kind::Answer, call.response.clone()?, request.to_owned())
         }

@@ -55,7 +55,7 @@ pub fn reproduce<C: Contract>(
     let arrived = exact
         .operations
         .iter()
-        .filter(|operation| operation.client != LATECOMER);
+        .filter(|operation| operation.client != Some(LATECOMER));
     let whole = Sketch {
         node_count: C::NODES,
         seed: round.seed,
@@ -164,7 +164,7 @@ fn exact_plan<C: Contract>(round: &Round<C>, recording: Recording) -> Plan {
             None => (end, to_json(&route::<C>(call.node, C::EXAMPLES[1]).1)),
         };
         PlannedOperation {
-            client: 0,
+            client: None,
             node: call.node,
             at,
             // A request that does not serialize could not have been sent.
@@ -177,7 +177,7 @@ fn exact_plan<C: Contract>(round: &Round<C>, recording: Recording) -> Plan {
         .iter_mut()
         .filter(|operation| operation.at == end)
     {
-        operation.client = LATECOMER;
+        operation.client = Some(LATECOMER);
     }
     plan
 }
@@ -185,7 +185,7 @@ fn exact_plan<C: Contract>(round: &Round<C>, recording: Recording) -> Plan {
 /// A plan in which the clients take turns, so that no operation has to wait for another.
 fn plan(random: u64, mut operations: Vec<PlannedOperation>, faults: Vec<Fault>) -> Plan {
     for (index, operation) in operations.iter_mut().enumerate() {
-        operation.client = index % LATECOMER;
+        operation.client = Some(index % LATECOMER);
     }
     Plan {
         format: PLAN_FORMAT,

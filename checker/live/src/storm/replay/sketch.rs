@@ -74,7 +74,7 @@ impl Search<'_> {
         alone
             .operations
             .iter_mut()
-            .for_each(|operation| operation.client = 0);
+            .for_each(|operation| operation.client = Some(0));
         Some(if (self.fails)(&alone) {
             alone
         } else {

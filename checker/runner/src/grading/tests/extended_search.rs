@@ -43,12 +43,11 @@ fn the_lowest_failing_part_decides_even_if_it_is_the_slowest() {
     assert_eq!(one.runs, four.runs);
     assert_eq!(one.started, "0 1 2 ");
 
-    let ScenarioRun { result, record } = &four.runs[0];
+    let result = &four.runs[0].result;
     let story = crate::grading::story(&result.outcome).unwrap();
     assert_eq!(story.broken, "part 2, shrunk: true");
     assert_eq!(story.run, Run::Schedule { schedule: 3 });
     assert_eq!(result.effort.events, 3 * EFFORT.events);
-    assert!(String::from_utf8_lossy(record).contains(r#""schedule":3"#));
     assert_eq!(four.announced, std::slice::from_ref(&result.outcome));
 }
 
@@ -59,8 +58,8 @@ fn low_parts_come_first_and_a_pass_combines_their_notes() {
 
     let run = &observed.runs[0];
     assert_eq!(run.parts_left(), 0);
-    assert_eq!(run.search_note().unwrap().unused, ["pauses"]);
-    assert_eq!(run.cost_note().unwrap().skipped_runs, 3);
+    assert_eq!(run.notes.search.clone().unwrap().unused_faults, ["pauses"]);
+    assert_eq!(run.notes.cost.clone().unwrap().skipped_runs, 3);
 }
 
 #[test]
@@ -110,9 +109,9 @@ fn a_part_without_a_verdict_is_explained_and_never_passes() {
     let Outcome::Crashed(Crash::Exited { at: Some(at), .. }) = &runs[0].result.outcome else {
         panic!("{runs:?}");
     };
-    assert_eq!(at.run, "schedule 7");
+    assert_eq!(at.run, Some(Run::Schedule { schedule: 7 }));
     assert!(matches!(runs[1].result.outcome, Outcome::NoVerdict { .. }));
-    assert!(runs.iter().all(|run| run.record.is_empty()));
+    assert!(runs.iter().all(|run| !run.is_recorded));
 }
 
 #[cfg(target_os = "linux")]

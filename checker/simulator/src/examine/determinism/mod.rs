@@ -4,16 +4,13 @@ mod excerpts;
 mod sorting;
 
 use super::experiment::{Input, Outcome, Watch};
-use super::inquiry::{Inquiry, in_words};
-use super::run::Run;
-use crate::record::{Difference, Verdict};
+use super::inquiry::Inquiry;
+use crate::record::{Cause, Difference, Run, Verdict};
 use crate::story::events::{Line, lines};
-use crate::trace::Trace;
+use crate::trace::{EventKind, Trace};
 use crate::world::Callback;
 use excerpts::{ROOM, excerpts};
-use formats::event::EventKind;
 use formats::label::shorten;
-use formats::released::Side;
 use sorting::in_order;
 
 /// How many pairs of runs to try until a recorded pair differs.
@@ -31,21 +28,24 @@ pub(crate) fn explain(inquiry: &mut Inquiry<'_>, run: Run, input: &Input) -> Ver
     };
     let earlier = again();
 
-    let found = (1..ATTEMPTS).find_map(|_| difference(&earlier, &again()));
+    let found = (1..ATTEMPTS).find_map(|_| difference(run, &earlier, &again()));
     let unseen = || "it did something else that no event shows".to_owned();
-    let [first, second] = found.unwrap_or_else(|| [unseen(), unseen()]);
-    let run = in_words(run);
-    Verdict::NotDeterministic(Difference { run, first, second })
+    Verdict::NotDeterministic(found.unwrap_or_else(|| Difference {
+        run,
+        first: unseen(),
+        second: unseen(),
+        cause: None,
+    }))
 }
 
-/// Describes the place at which two runs first differ, once for each run.
-fn difference(one: &Outcome, other: &Outcome) -> Option<[String; 2]> {
+/// Describes the place at which two runs first differ.
+fn difference(run: Run, one: &Outcome, other: &Outcome) -> Option<Difference> {
     let traces = [one.trace.as_ref()?, other.trace.as_ref()?];
     let runs = traces.map(lines);
 
     // A hash map prints its entries in any order, even in runs that do the same.
     if let Some(pair) = first_unequal_lines(&runs, sorted_text) {
-        return Some(describe(traces, pair, readable_text));
+        return Some(describe(run, traces, pair, readable_text));
     }
 
     // That order is to blame only if the runs did differ, and nothing else shows it.
@@ -53,7 +53,7 @@ fn difference(one: &Outcome, other: &Outcome) -> Option<[String; 2]> {
         return None;
     }
     let pair = first_unequal_lines(&runs, verbatim_text)?;
-    Some(describe(traces, pair, verbatim_text))
+    Some(describe(run, traces, pair, verbatim_text))
 }
 
 /// The lines at the same place in two runs. A run that has already ended has none.
@@ -86,16 +86,19 @@ fn first_unequal_lines<'a>(runs: &'a [Vec<Line<'a>>; 2], text: LineText) -> Opti
 }
 
 /// Quotes each of the lines, and names the callback that caused it.
-fn describe(traces: [&Trace; 2], pair: LinePair<'_>, text: LineText) -> [String; 2] {
-    let texts = excerpts(&pair.map(|line| line.map_or("nothing more".to_owned(), text)));
-    [0, 1].map(|run| {
-        let event = pair[run].and_then(|line| origin(traces, line));
-        let found = event.and_then(|event| callback_at(traces[run], event));
-        let callback = found
-            .as_ref()
-            .map(|(callback, input)| (callback.name(), &**input));
-        Side::encode(&texts[run], callback)
-    })
+fn describe(run: Run, traces: [&Trace; 2], pair: LinePair<'_>, text: LineText) -> Difference {
+    let [first, second] = excerpts(&pair.map(|line| line.map_or("nothing more".to_owned(), text)));
+    let cause = pair.into_iter().zip(traces).find_map(|(line, trace)| {
+        let (callback, with) = callback_at(trace, origin(traces, line?)?)?;
+        let callback = callback.name().to_owned();
+        Some(Cause { callback, with })
+    });
+    Difference {
+        run,
+        first,
+        second,
+        cause,
+    }
 }
 
 /// Returns an event of the callback that made this line differ. An input differs only because a timer was set differently.
@@ -112,14 +115,14 @@ fn callback_at(trace: &Trace, event: usize) -> Option<(Callback, String)> {
     let node = trace.events[event].node;
     let earlier = trace.events[..=event].iter().rev();
     earlier.take_while(|it| it.node == node).find_map(|event| {
-        let (callback, input) = match event.kind() {
+        let (callback, input) = match &event.what {
             EventKind::Start | EventKind::Restart => (Callback::Start, ""),
-            EventKind::Request { call } => (Callback::Request, &*trace.calls[call].request),
+            EventKind::Request { call } => (Callback::Request, &*trace.calls[*call].request),
             EventKind::Deliver { message } => {
-                (Callback::Message, &*trace.messages[message].contents)
+                (Callback::Message, &*trace.messages[*message].contents)
             }
             EventKind::Disconnect { .. } => (Callback::Disconnect, ""),
-            EventKind::Timer { timer } => (Callback::Timer, timer),
+            EventKind::Timer { timer } => (Callback::Timer, timer.as_str()),
             _ => return None,
         };
         Some((callback, shorten(input, ROOM)))

@@ -35,10 +35,9 @@ use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::NodeId;
 use crate::basics::memory;
 use crate::basics::panics::catch;
-use crate::examine::run::Run;
 use crate::examine::scope::Scope;
 use crate::history::FixedState;
-use crate::record::Extent;
+use crate::record::{Extent, Run};
 use crate::world::{Copying, Pending, Place, State, Status, World};
 
 /// Runs `step` on the world, and returns the failure if it panics.

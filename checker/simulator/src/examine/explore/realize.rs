@@ -7,8 +7,7 @@ use super::steps::{Step, take};
 use super::{Explorable, attempt};
 use crate::Time;
 use crate::examine::{FaultChoice, Input, Watch};
-use crate::fault::Fault;
-use crate::plan::{MessageKey, TimerKey};
+use crate::plan::{Fault, MessageKey, TimerKey};
 use crate::world::{Pending, Place, World};
 
 /// A plan under construction.

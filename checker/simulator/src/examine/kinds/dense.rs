@@ -5,10 +5,10 @@ use crate::Random;
 use crate::examine::experiment::{FaultChoice, Input, Outcome, Watch};
 use crate::examine::inquiry::{Ending, Found, Inquiry, Stop, without_story};
 use crate::examine::merge::merge_losses;
-use crate::examine::run::Run;
-use crate::fault::Fault;
 use crate::faults::{DenseOutline, Pattern};
 use crate::history::with_cheap_explanations;
+use crate::plan::Fault;
+use crate::record::Run;
 use crate::world::Allowance;
 
 /// The number of rounds in the first run, and in the longest ones.

@@ -15,13 +15,12 @@ use crate::Time;
 use crate::basics::random::{Random, combine};
 use crate::examine::experiment::{Cause, Experiment, FaultChoice, Input, Operation, Watch};
 use crate::examine::inquiry::{Ending, Found, Inquiry, Stop};
-use crate::examine::run::Run;
 use crate::examine::work_budget::as_made;
 use crate::faults::{Episode, Faults, Turn};
 use crate::history::FixedState;
 use crate::plan::Detour;
+use crate::record::Run;
 use crate::world::{Sent, Sighting, Sightings};
-use formats::event::ClientKind;
 
 /// One in this many runs is a new run of the scenario itself, and so are the first ones.
 const FRESH: u64 = 10;
@@ -227,7 +226,7 @@ fn turn(
     for (at, node) in calls {
         if let Some(request) = experiment.request(random, node, &operations) {
             operations.push(Operation {
-                client: ClientKind::Check.number(0),
+                client: None,
                 node,
                 at: Time::from_micros(at),
                 request,

@@ -5,8 +5,8 @@ use super::kind::{Generator, Kind, Trial};
 use crate::basics::salt::Salt;
 use crate::examine::experiment::{Experiment, FaultChoice, Input, Watch};
 use crate::examine::inquiry::{Ending, Found, Inquiry, NODE_STREAM, Stop, without_story};
-use crate::examine::run::Run;
 use crate::faults::Pattern;
+use crate::record::Run;
 use crate::world::Allowance;
 
 /// How many of the first runs are repeated, to check that they are deterministic.
@@ -54,7 +54,7 @@ pub(crate) fn seeded(experiment: &dyn Experiment, salt: Salt, seed: u64) -> Inpu
     };
     let [workload, faults] = kind.trial(number).seeds(salt);
     Input {
-        // The systematic runs use this stream, too. Another one would change the released seeds.
+        // The systematic runs use this stream, too. Another one would change the runs that a class's secret gives.
         random: salt.part(number, NODE_STREAM),
         operations: experiment.draw(experiment.settings().size(number), workload),
         faults: FaultChoice::Seeded(faults),

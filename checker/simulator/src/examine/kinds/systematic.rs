@@ -11,9 +11,9 @@ use formats::order::OrderBy;
 use crate::basics::random::Random;
 use crate::examine::experiment::{FaultChoice, Input, Settings, Watch};
 use crate::examine::inquiry::{Ending, Inquiry, Stop};
-use crate::examine::run::Run;
-use crate::fault::Fault;
 use crate::faults::Faults;
+use crate::plan::Fault;
+use crate::record::Run;
 use crate::world::Eventful;
 
 /// The number of workloads on which faults are placed.
@@ -59,7 +59,7 @@ pub(super) fn grounds(inquiry: &mut Inquiry<'_>) -> Result<Vec<Ground>, Stop> {
     let mut grounds = Vec::new();
     for (input, number) in workloads(inquiry).into_iter().zip(1..) {
         inquiry.effort.schedules += 1;
-        let run = Run::Systematic { number };
+        let run = Run::Schedule { schedule: number };
         inquiry.try_twice(run, input.clone())?;
         let watch = Watch {
             eventful: true,
@@ -208,7 +208,9 @@ impl<'a> Schedules<'a> {
     fn count(&mut self, inquiry: &mut Inquiry<'_>) -> Run {
         inquiry.effort.schedules += 1;
         self.tried += 1;
-        Run::Systematic { number: self.tried }
+        Run::Schedule {
+            schedule: self.tried,
+        }
     }
 }
 

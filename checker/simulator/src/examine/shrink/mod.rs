@@ -11,13 +11,11 @@ use super::ddmin::{LONG_LIST, Progress, ddmin, shortest_prefix};
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
 use super::inquiry::Inquiry;
 use super::merge::{covering, merge_losses, sent_messages};
-use super::run::Run;
 use super::unwanted::is_unwanted;
 use crate::Time;
-use crate::fault::Fault;
 use crate::history::with_cheap_explanations;
-use crate::plan::{Detour, MessageKey};
-use crate::record::READABLE_FAULTS;
+use crate::plan::{Detour, Fault, MessageKey};
+use crate::record::{READABLE_FAULTS, Run};
 use crate::trace::Fate;
 use crate::world::{Allowance, Kinds};
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use formats::assertion::{BrokenAssertion, Form, Mode};
+use formats::assertion::{Form, Mode};
 use formats::callbacks::callbacks;
 use serde::{Deserialize, Serialize};
 
@@ -11,8 +11,8 @@ use super::{SALT, broken, panicked, verdict};
 use crate::examine::{
     Experiment, FaultChoice, Input, Order, Watch, Which, examine, examine_with_note,
 };
-use crate::fault::Fault;
 use crate::harness::driver::{self, Driver};
+use crate::plan::Fault;
 use crate::record::Verdict;
 use crate::world::assertions::with_mode;
 use crate::{Call, Context, Faults, Node, NodeId, Simulation, Time, ms, scenario, secs};
@@ -247,7 +247,7 @@ fn a_search_is_the_same_with_assertions_and_notes_a_run_that_shrinks() {
     assert_eq!(examined.verdict, Verdict::Passed);
     assert_eq!((examined.verdict, examined.effort), verdict(&experiment));
 
-    let noted = order(Which::Shrunk(examined.assertion_note.unwrap().plan));
+    let noted = order(Which::Shrunk(examined.notes.assertion.unwrap().plan));
     let (Verdict::Broken(story), _) = with_mode(Mode::Stop, || {
         examine(&experiment, &noted, &mut |_| {}, None)
     }) else {
@@ -268,7 +268,7 @@ fn a_long_failing_run_has_the_callbacks_of_both_statements() {
     assert_eq!(story.broken, "the promise breaks much later");
 
     let trace = story.trace.unwrap();
-    let (assertion, callbacks) = (BrokenAssertion::of(&trace).unwrap(), callbacks(&trace));
+    let (assertion, callbacks) = (trace.broken_assertion().unwrap(), callbacks(&trace));
     assert_eq!((assertion.form, assertion.ends_run), (Form::Agreed, false));
     let states = assertion
         .statements()

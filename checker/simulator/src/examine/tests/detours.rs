@@ -210,7 +210,7 @@ fn detours_find_what_the_script_misses_and_their_plans_replay() {
         assert!(matches!(again, Verdict::Broken(again) if again.trace == story.trace));
         assert_eq!(replay(&ready(Bug::None), plan.clone()), Verdict::Passed);
         let without = replay(&copiers(bug).ready(script), plan);
-        assert!(matches!(without, Verdict::SuiteFault(_)));
+        assert!(matches!(without, Verdict::UnfitPlan(_)));
     }
 }
 

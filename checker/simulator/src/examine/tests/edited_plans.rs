@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::{replay, verdict};
-use crate::plan::UNFIT;
 use crate::record::Verdict;
 use crate::suite::run::Ready;
 use crate::{Call, Context, Node, NodeId, scenario, secs};
@@ -60,7 +59,7 @@ fn call(client: u64, node: u16, at: u64, request: &str) -> Value {
 
 fn replayed(calls: &[Value], faults: &[Value]) -> Verdict {
     let plan =
-        json!({"format": 1, "scenario": "", "random": 1, "operations": calls, "faults": faults});
+        json!({"format": 2, "scenario": "", "random": 1, "operations": calls, "faults": faults});
     replay(
         &asking(Request::Nothing),
         serde_json::from_value(plan).unwrap(),
@@ -70,9 +69,7 @@ fn replayed(calls: &[Value], faults: &[Value]) -> Verdict {
 #[track_caller]
 fn assert_blamed(calls: &[Value], faults: &[Value], words: &str) {
     match replayed(calls, faults) {
-        Verdict::SuiteFault(text) => {
-            assert!(text.starts_with(UNFIT) && text.contains(words), "{text}")
-        }
+        Verdict::UnfitPlan(text) => assert!(text.contains(words), "{text}"),
         other => panic!("{other}"),
     }
 }

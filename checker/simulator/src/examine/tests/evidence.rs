@@ -4,7 +4,7 @@ use super::{broken, replay, verdict};
 use crate::evidence::{Evidence, FailureKind};
 use crate::history::{Counter, Meaning, counter::Operation};
 use crate::record::{Story, Verdict};
-use crate::trace::TraceEventKind;
+use crate::trace::EventKind;
 use crate::{
     Blame, Call, Context, Deadline, Faults, Node, NodeId, Simulation, Specification, assert_kept,
     ms, specification,
@@ -50,7 +50,7 @@ fn story(contract: Specification<Sum>, calls: &'static [(NodeId, i64)]) -> Story
 }
 
 fn evidence(story: &Story) -> Option<Evidence> {
-    Evidence::of(story.trace.as_ref().unwrap())
+    story.trace.as_ref().unwrap().evidence().cloned()
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn equal_calls_at_one_moment_are_told_apart() {
     let (evidence, trace) = (evidence(&story).unwrap(), story.trace.unwrap());
     assert_eq!(
         trace.events[evidence.event(&trace).unwrap()].what,
-        TraceEventKind::Reply { call: 1 }
+        EventKind::Reply { call: 1 }
     );
 }
 

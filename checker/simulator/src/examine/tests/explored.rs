@@ -7,7 +7,7 @@ use crate::examine::{Order, Which, examine};
 use crate::history::{Meaning, Register as Model, register};
 use crate::plan::{Fault, MessageKey, Plan, TimerKey};
 use crate::record::{Explored, Extent, Run, Story, Verdict};
-use crate::trace::TraceEventKind;
+use crate::trace::EventKind;
 use crate::{
     Call, Context, Faults, Node, NodeId, Scenario, Scope, Simulation, Workload, ms, scenario,
 };
@@ -257,7 +257,7 @@ fn a_story_shows_an_answer_that_came_after_its_client_gave_up() {
     let events = story.trace.into_iter().flat_map(|trace| trace.events);
     let notes: Vec<String> = events
         .filter_map(|event| match event.what {
-            TraceEventKind::Note { text } => Some(text),
+            EventKind::Note(note) => Some(note.to_string()),
             _ => None,
         })
         .collect();

@@ -73,7 +73,8 @@ fn note(contract: Specification<Tickets>, events: u64, seeds: Option<u64>) -> Se
     let scenario = contract.standard().seeds(4).schedules(0).detour_runs(0);
     let experiment = scenario.extended_search(events).ready(Simulation::recover);
     examined(&experiment, Which::All { seeds })
-        .search_note
+        .notes
+        .search
         .unwrap()
 }
 
@@ -105,7 +106,9 @@ fn a_pass_names_the_sizes_and_faults_that_no_run_had() {
     let contract = tickets(false)
         .other_sizes(&[5])
         .faults(Faults::none().loss(0.5));
-    assert_eq!(note(contract, 0, None).unused, ["5 nodes", "loss"]);
+    let note = note(contract, 0, None);
+    assert_eq!(note.unused_sizes, [5]);
+    assert_eq!(note.unused_faults, ["loss"]);
 }
 
 #[test]

@@ -4,8 +4,7 @@ use std::rc::Rc;
 
 use super::{shrunk, verdict};
 use crate::examine::{Experiment, FaultChoice, Input, Operation, Watch};
-use crate::fault::Fault;
-use crate::plan::TimerKey;
+use crate::plan::{Fault, TimerKey};
 use crate::record::Verdict;
 use crate::{Blame, Call, Context, Node, NodeId, Time, ms, scenario};
 
@@ -58,7 +57,7 @@ fn no_call_takes(limit: u128) -> impl Experiment {
 /// One client plans its calls this many milliseconds apart.
 fn calls(spacing: u64) -> Input {
     let call = |index| Operation {
-        client: 0,
+        client: Some(0),
         node: N0,
         at: Time::ZERO + ms(index * spacing),
         request: Rc::new(()),

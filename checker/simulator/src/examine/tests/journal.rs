@@ -16,6 +16,7 @@ fn told(experiment: &dyn Experiment) -> Vec<String> {
         move |announcement: Announcement<'_>| {
             told.borrow_mut().push(match announcement {
                 Announcement::Entering { node, callback, .. } => format!("{node} {callback}"),
+                Announcement::EnteringFunction { .. } => "function".to_owned(),
                 Announcement::Hidden => return,
                 Announcement::Left => "left".to_owned(),
             })
@@ -64,6 +65,6 @@ fn a_callback_that_does_not_return_is_not_left() {
 #[test]
 fn a_function_is_left_if_it_returns() {
     let checking = |limit| cases(|_, _| vec![7]).ready(move |numbers| assert!(numbers[0] < limit));
-    assert_eq!(told(&checking(8)), [" the function under test", "left"]);
-    assert_eq!(told(&checking(7)), [" the function under test"]);
+    assert_eq!(told(&checking(8)), ["function", "left"]);
+    assert_eq!(told(&checking(7)), ["function"]);
 }

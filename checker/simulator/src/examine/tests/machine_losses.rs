@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use formats::event::EventKind;
-use formats::released::faults::decode;
+use formats::trace::EventKind;
 
 use super::quorum::{Again, Bug, Message, Register, Request, Response};
 use super::{broken, replay, verdict};
 use crate::examine::{Experiment, limit_to};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::record::Verdict;
 use crate::{
     Call, Context, Deadline, Faults, Node, NodeId, Simulation, Specification, ms, secs,
@@ -216,7 +215,7 @@ fn a_forgotten_write_is_found_shrunk_and_told() {
     let experiment = search(Some(ms(30)));
     let story = broken(&experiment);
 
-    let faults = decode(&story.plan.faults);
+    let faults = &story.plan.faults;
     assert!(faults.len() <= 3, "{faults:?}");
     assert!(
         faults
@@ -231,7 +230,7 @@ fn a_forgotten_write_is_found_shrunk_and_told() {
     );
 
     let trace = story.trace.unwrap();
-    let is_loss = |event: &crate::trace::TraceEvent| event.kind() == EventKind::MachineLoss;
+    let is_loss = |event: &crate::trace::TraceEvent| event.what == EventKind::MachineLoss;
     let loss = trace.events.iter().position(is_loss).unwrap();
     assert!((loss..trace.events.len()).any(|index| trace.starts_replacement(index)));
     assert!(matches!(

@@ -40,13 +40,12 @@ mod written;
 
 use super::experiment::{FaultChoice, Input, Watch};
 use super::inquiry::Inquiry;
-use super::run::Run;
 use super::shrink::{Goal, shrink};
 use super::{Experiment, Outcome};
 use super::{Order, Which, examine};
 use crate::basics::salt::Salt;
 use crate::plan::Plan;
-use crate::record::{Effort, Story, Verdict};
+use crate::record::{Effort, Run, Story, Verdict};
 
 const SALT: Salt = Salt::Open(7);
 

@@ -6,7 +6,7 @@ use crate::basics::salt::Salt;
 use crate::examine::{Order, Which, examine};
 use crate::record::{Run, Verdict};
 use crate::suite::run::Ready;
-use crate::trace::TraceEventKind;
+use crate::trace::EventKind;
 use crate::{Call, Context, Faults, Node, NodeId, Scenario, Simulation, cases, ms, scenario, secs};
 
 pub(super) fn copier(bug: Bug) -> Scenario<Copier> {
@@ -176,15 +176,14 @@ fn storms_are_named() {
 fn hash_order_is_not_deterministic() {
     match verdict(&everywhere(Bug::HashOrder)).0 {
         Verdict::NotDeterministic(difference) => {
-            let [first, second] = [&difference.first, &difference.second]
-                .map(|it| formats::released::Side::decode(it));
-            assert_ne!(first.event, second.event);
+            assert_ne!(difference.first, difference.second);
 
             // A retry sends in the same way as the first attempt.
-            let (method, input) = first.callback.unwrap();
+            let cause = difference.cause.unwrap();
             assert!(
-                method == "on_timer" || method == "on_request" && input.starts_with("Write("),
-                "{first:?}"
+                cause.callback == "on_timer"
+                    || cause.callback == "on_request" && cause.with.starts_with("Write("),
+                "{cause:?}"
             );
         }
         other => panic!("it was {other}"),
@@ -411,12 +410,9 @@ fn how_a_long_run_ends_is_in_its_trace() {
     }));
     let trace = story.trace.expect("it has a trace");
     let ends = trace.events.iter().rev().take(2).map(|event| &event.what);
-    let ends: Vec<&TraceEventKind> = ends.collect();
+    let ends: Vec<&EventKind> = ends.collect();
     assert!(
-        matches!(
-            ends[..],
-            [TraceEventKind::Violation { .. }, TraceEventKind::Heal]
-        ),
+        matches!(ends[..], [EventKind::Violation { .. }, EventKind::Heal]),
         "{ends:?}"
     );
 }

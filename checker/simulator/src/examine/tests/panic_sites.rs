@@ -3,8 +3,6 @@
 
 use std::fmt;
 
-use formats::panic_site::PanicSite;
-
 use super::{SALT, panicked};
 use crate::examine::{Experiment, Order, Which, examine};
 use crate::record::{Story, Verdict};
@@ -48,18 +46,14 @@ fn fragile(is_printable: bool) -> impl Experiment {
 }
 
 fn site(story: &Story) -> Option<(usize, String)> {
-    let (node, site) = PanicSite::of(story.trace.as_ref()?)?;
-    Some((node, site.state))
+    let site = story.trace.as_ref()?.panic_site()?;
+    Some((site.node, site.state.clone()))
 }
 
 #[test]
 fn the_state_is_that_at_the_panic() {
     let story = panicked(&fragile(true));
     assert_eq!(site(&story), Some((1, "calls=1".to_owned())));
-
-    let mut trace = story.trace.unwrap();
-    PanicSite::remove(&mut trace);
-    assert_eq!(PanicSite::of(&trace), None);
 }
 
 #[test]

@@ -8,11 +8,11 @@ use formats::callbacks::callbacks;
 
 use super::analysis::analysis;
 use super::{broken, verdict};
-use crate::evidence::{Evidence, FailureKind};
+use crate::evidence::FailureKind;
 use crate::examine::Experiment;
 use crate::examine::breakpoint::stopping_at;
 use crate::examine::repeat::planned;
-use crate::trace::{TraceEventKind, is_check};
+use crate::trace::EventKind;
 use crate::{Blame, Call, Context, Node, NodeId, Time, ms, scenario};
 
 const N0: NodeId = NodeId::new(0);
@@ -67,16 +67,16 @@ fn blamed_peeks_are_calls_of_the_check_in_short_and_long_runs() {
     for calls in [0, 3_000] {
         let trace = broken(&failing(calls, four_contradicts_two)).trace.unwrap();
         assert_eq!(trace.calls.len(), calls + 2);
-        assert!(trace.calls.iter().all(|call| is_check(call.client)));
+        assert!(trace.calls.iter().all(|call| call.client.is_check()));
 
-        let evidence = Evidence::of(&trace).unwrap();
+        let evidence = trace.evidence().unwrap();
         let blamed = evidence
             .calls
             .iter()
             .map(|it| trace.calls[*it].response.as_deref());
         assert_eq!(Vec::from_iter(blamed), [Some("4"), Some("2")]);
         let marked = &trace.events[evidence.event(&trace).unwrap()];
-        assert_eq!(marked.what, TraceEventKind::Reply { call: 1 });
+        assert_eq!(marked.what, EventKind::Reply { call: 1 });
     }
 }
 
@@ -87,17 +87,14 @@ fn an_unanswered_peek_is_an_open_call() {
         .unwrap();
     let calls = trace.calls.iter().map(|it| (&*it.request, it.answered));
     assert_eq!(Vec::from_iter(calls), [("0", None)]);
-    assert_eq!(
-        Evidence::of(&trace).unwrap().kind,
-        FailureKind::MissedDeadline
-    );
+    assert_eq!(trace.evidence().unwrap().kind, FailureKind::MissedDeadline);
 }
 
 #[test]
 fn no_other_answer_is_marked_in_place_of_one_that_was_never_given() {
     let blame = || Blame::wrong_answer_at(N0, Time::MAX).and_answer_at(N0, Time::ZERO);
     let trace = broken(&failing(0, blame)).trace.unwrap();
-    assert_eq!(Evidence::of(&trace).unwrap().event(&trace), None);
+    assert_eq!(trace.evidence().unwrap().event(&trace), None);
 }
 
 #[test]
@@ -123,7 +120,14 @@ fn the_analysis_numbers_callbacks_like_the_story() {
 fn a_breakpoint_skips_the_peeks_that_have_no_row() {
     let experiment = failing(0, four_contradicts_two);
     let story = broken(&experiment);
-    let peeks = Evidence::of(story.trace.as_ref().unwrap()).unwrap().peeks;
+    let peeks = story
+        .trace
+        .as_ref()
+        .unwrap()
+        .evidence()
+        .unwrap()
+        .peeks
+        .clone();
     let key = callback_key("n0", "on_request", Time::ZERO + ms(1));
     let breakpoint = format!("1:{key}:{}:{}", peeks[0], peeks[1]);
 

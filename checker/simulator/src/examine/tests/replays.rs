@@ -7,8 +7,7 @@ use super::seeded;
 use crate::basics::salt::Salt;
 use crate::examine::experiment::{Experiment, FaultChoice, Input, Watch};
 use crate::examine::{Order, Which, trace};
-use crate::fault::Fault;
-use crate::plan::MessageKey;
+use crate::plan::{Fault, MessageKey};
 use crate::suite::run::Ready;
 use crate::{Faults, NodeId, Simulation, ms, scenario};
 
@@ -164,7 +163,7 @@ fn the_run_that_is_repeated_can_be_seen_though_it_passes() {
         scenario: String::new(),
         random: 1,
         operations: vec![crate::plan::PlannedOperation {
-            client: 0,
+            client: Some(0),
             node: PRIMARY,
             at: crate::Time::ZERO,
             request,

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use crate::examine::{Experiment, FaultChoice, Input, Operation, Watch};
-use crate::fault::Fault;
+use crate::plan::Fault;
 use crate::{Call, Context, Faults, Node, NodeId, Time, ms, specification};
 
 /// Sends a number until it comes back, and responds with how many attempts that took.
@@ -53,7 +53,7 @@ fn shrunk(faults: Faults, least: u64) -> (String, Vec<Fault>) {
     });
 
     let call = Operation {
-        client: 0,
+        client: Some(0),
         node: NodeId::new(0),
         at: Time::ZERO,
         request: Rc::new(u64::MAX - 1),

@@ -107,7 +107,11 @@ fn storm(experiment: &dyn Experiment) -> Story {
 
 #[test]
 fn only_a_wasteful_pass_has_a_note() {
-    let note = |node| examined(&pair(node).ready(|sim| sim.run_for(secs(100))), false).cost_note;
+    let note = |node| {
+        examined(&pair(node).ready(|sim| sim.run_for(secs(100))), false)
+            .notes
+            .cost
+    };
     assert_eq!(note(FRUGAL), None);
     assert_eq!(
         note(SAVES_A_MEGABYTE).unwrap().to_string(),
@@ -136,12 +140,13 @@ fn a_shortened_outage_is_reported_and_still_finds_bugs() {
         })
     };
     assert_eq!(
-        examined(&tolerating(FRUGAL, usize::MAX), false).cost_note,
+        examined(&tolerating(FRUGAL, usize::MAX), false).notes.cost,
         None
     );
 
     let note = examined(&tolerating(SAVES_A_MEGABYTE, usize::MAX), false)
-        .cost_note
+        .notes
+        .cost
         .unwrap();
     assert!(note.shortened_runs > 0 && note.skipped_runs == 0, "{note}");
 
@@ -160,13 +165,13 @@ fn runs_are_skipped_at_home_but_never_in_a_class() {
     let many_runs = many_runs.ready(|sim| sim.run_for(secs(10)));
 
     let at_home = examined(&many_runs, false);
-    let skipped = at_home.cost_note.unwrap().skipped_runs;
+    let skipped = at_home.notes.cost.unwrap().skipped_runs;
     assert!((70..90).contains(&skipped), "{skipped}");
     assert_eq!(at_home.effort.seeds + skipped, 200);
 
     let in_class = examined(&many_runs, true);
     assert_eq!(in_class.effort.seeds, 200);
-    assert!(!in_class.cost_note.unwrap().is_cut_short());
+    assert!(!in_class.notes.cost.unwrap().is_cut_short());
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use super::{MS, Nemesis, RequestSort};
 use crate::basics::random::combine;
+use crate::trace::Client;
 use crate::world::Status;
 use crate::{NodeId, Random};
 
@@ -49,7 +50,7 @@ impl Nemesis<'_> {
         let is_idle = |client: &usize| {
             self.waiting
                 .iter()
-                .all(|call| calls[*call].client != *client)
+                .all(|call| calls[*call].client != Client::Planned(*client))
         };
         match self.limits.clients {
             // Each waiting call has a client of its own.

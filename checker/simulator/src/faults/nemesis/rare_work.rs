@@ -14,8 +14,8 @@ use super::clients::Wanted;
 use super::pattern::{Effect, Interruption};
 use super::{MS, Nemesis};
 use crate::basics::random::combine;
-use crate::fault::Fault;
 use crate::faults::Faults;
+use crate::plan::Fault;
 use crate::world::{Callback, LATENCY, MessageFilter, Sighting};
 use crate::{NodeId, Random, Time};
 

@@ -13,7 +13,7 @@ use crate::evidence::FailureKind;
 use crate::history::History;
 use crate::node::payload::{Payload, view};
 use crate::suite::histories::{by_arrival, history_of};
-use crate::world::{CallState, FaultLog, FaultState, Status, UNSEEN, World};
+use crate::world::{CallState, FaultLog, FaultState, Status, World};
 use crate::{Blame, Node, NodeId, Time};
 
 /// The promise that calls are answered in time. Pass it to [`Specification::deadline`](crate::Specification::deadline).
@@ -138,7 +138,7 @@ impl Rule {
 
     /// Returns whether a call has this deadline.
     fn covers(&self, world: &World, call: &CallState) -> bool {
-        call.client != UNSEEN
+        !call.is_peek
             && call.node.index() < world.nodes.count()
             && !world.nodes.liars.contains(call.node)
             && (self.applies_to)(&*call.request)

@@ -18,7 +18,6 @@ use crate::faults::{LoadLimits, RequestSort};
 use crate::node::payload::Payload;
 use crate::world::{Status, World};
 use crate::{NodeId, Random, Time};
-use formats::event::ClientKind;
 
 type IsSuccess = Box<dyn Fn(&dyn Payload) -> bool>;
 
@@ -175,7 +174,7 @@ impl ClientRules {
             if let Some((node, request)) = nodes.iter().find_map(draw) {
                 let client = clients.map_or(node.index(), |count| number % count);
                 operations.push(Operation {
-                    client,
+                    client: Some(client),
                     node,
                     at: Time::from_micros(at),
                     request,
@@ -222,14 +221,11 @@ impl ClientRules {
 
     /// Returns whether a call of the workload has succeeded. The check's own calls count only in a run without a workload.
     pub(super) fn has_success(&self, world: &World) -> bool {
-        let has_workload = world
-            .calls()
-            .iter()
-            .any(|call| ClientKind::of(call.client) == ClientKind::Planned);
+        let has_workload = world.calls().iter().any(|call| call.client.is_planned());
         let mut calls = world
             .calls()
             .iter()
-            .filter(|call| ClientKind::of(call.client) == ClientKind::Planned || !has_workload);
+            .filter(|call| call.client.is_planned() || !has_workload);
         calls.any(|call| matches!(&call.status, Status::Answered { response, .. } if (self.is_success)(&**response)))
     }
 }

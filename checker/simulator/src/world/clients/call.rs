@@ -3,12 +3,15 @@
 use std::rc::Rc;
 
 use crate::node::payload::Payload;
+use crate::trace::Client;
 use crate::{NodeId, Time, in_words};
 
 /// A call, from its plan to its end.
 #[derive(Clone)]
 pub(crate) struct CallState {
-    pub client: usize,
+    pub client: Client,
+    /// Whether the check only inspects a node. Such a call is not in the history.
+    pub is_peek: bool,
     pub node: NodeId,
     /// The earliest time at which the client makes the call.
     pub earliest: u64,
@@ -30,7 +33,7 @@ pub(crate) struct CallState {
 impl CallState {
     #[inline]
     pub fn new(
-        client: usize,
+        client: Client,
         node: NodeId,
         earliest: u64,
         patience: u64,
@@ -38,6 +41,7 @@ impl CallState {
     ) -> CallState {
         CallState {
             client,
+            is_peek: false,
             node,
             earliest,
             patience,

@@ -8,7 +8,7 @@
 //! finds the blamed peeks again. A debugger's run is made only once, so its breakpoint lists them,
 //! from the `peeks` of the evidence.
 
-use super::{CallState, Clients, Status, UNSEEN};
+use super::{CallState, Clients, Status};
 use crate::Time;
 use crate::basics::blame::{Blame, BlamedCall, CallKey};
 use crate::evidence::Evidence;
@@ -16,7 +16,7 @@ use crate::evidence::Evidence;
 impl CallState {
     pub fn key(&self) -> CallKey {
         CallKey {
-            client: self.client,
+            client: self.client.number(),
             node: self.node,
             called: self.called.unwrap_or(Time::MAX),
             request: self.request.debug(),
@@ -35,7 +35,7 @@ impl Clients {
         calls
             .filter(|call| !matches!(call, BlamedCall::Recorded(_)))
             .filter_map(|call| self.find_call(call))
-            .filter(|call| self.calls[*call].client == UNSEEN)
+            .filter(|call| self.calls[*call].is_peek)
             .collect()
     }
 
@@ -57,7 +57,6 @@ impl Clients {
 
         let mut evidence = Evidence::new(blame.kind, calls, nodes);
         evidence.peeks.clone_from(&self.shown_peeks);
-        evidence.cycle.clone_from(&blame.cycle);
         Some(evidence)
     }
 
@@ -69,11 +68,13 @@ impl Clients {
                     && matches!(call.status, Status::Answered { at, .. } if at == *time)
             }),
             BlamedCall::LastPeek(node) => {
-                calls.rposition(|call| call.node == *node && call.client == UNSEEN)
+                calls.rposition(|call| call.node == *node && call.is_peek)
             }
             BlamedCall::Recorded(key) => {
                 let candidates = calls.enumerate().filter(|(_, it)| {
-                    (it.client, it.node, it.called) == (key.client, key.node, Some(key.called))
+                    !it.is_peek
+                        && (it.client.number(), it.node, it.called)
+                            == (key.client, key.node, Some(key.called))
                 });
                 let best = candidates.max_by_key(|(_, call)| {
                     let own = call.key();

@@ -13,9 +13,8 @@ use super::observers::{FaultHistory, ObservedCall, Observers};
 use super::scheduler::{Event, Scheduler};
 use crate::basics::random::combine;
 use crate::node::payload::Payload;
-use crate::trace::SCRIPT;
+use crate::trace::{Client, EventKind, Note, SCRIPT};
 use crate::{Call, NodeId, Time};
-use formats::event::{ClientKind, EventKind, Note};
 
 /// Creates the adapter of a run.
 pub(crate) type BeforeSending = Rc<dyn Fn() -> Box<dyn RequestAdapter>>;
@@ -29,9 +28,6 @@ pub(crate) trait RequestAdapter {
     /// Remembers the response that the client of that call got.
     fn add_response(&mut self, index: usize, response: Rc<dyn Payload>);
 }
-
-/// The client number for calls that leave no trace.
-pub(crate) const UNSEEN: usize = usize::MAX;
 
 /// The client for which a script makes a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,9 +98,9 @@ impl Clients {
     /// Adds a call at the end of its client's line.
     #[inline]
     pub(super) fn plan(&mut self, call: CallState, nodes: &Nodes, scheduler: &mut Scheduler) {
-        let (client, at) = (call.client, call.earliest);
+        let (client, at) = (call.client.number(), call.earliest);
         assert!(
-            ClientKind::of(client) == ClientKind::Planned,
+            client < SCRIPT,
             "clients are numbered from 0 to {}, not {client}",
             SCRIPT - 1
         );
@@ -130,12 +126,13 @@ impl Clients {
         nodes: &Nodes,
     ) -> usize {
         let client = match caller {
-            Caller::Script => ClientKind::Check.number(0),
-            Caller::Own => ClientKind::Check.number(1 + self.calls.len()),
-            Caller::Unseen => UNSEEN,
-            Caller::Detour => ClientKind::Detour.number(self.calls.len()),
+            Caller::Script | Caller::Unseen => Client::Check(0),
+            Caller::Own => Client::Check(1 + self.calls.len()),
+            Caller::Detour => Client::Detour(self.calls.len()),
         };
-        self.add(CallState::new(client, node, at, u64::MAX, request), nodes)
+        let mut call = CallState::new(client, node, at, u64::MAX, request);
+        call.is_peek = caller == Caller::Unseen;
+        self.add(call, nodes)
     }
 
     #[inline]
@@ -155,7 +152,7 @@ impl Clients {
         ObservedCall {
             index,
             node: call.node,
-            is_shown: call.client != UNSEEN || self.shown_peeks.contains(&index),
+            is_shown: !call.is_peek || self.shown_peeks.contains(&index),
             traced: call.traced,
         }
     }
@@ -188,15 +185,12 @@ impl Clients {
         call.called = Some(scheduler.time());
         call.arrival = self.changes;
 
-        let client = if call.client == UNSEEN {
-            ClientKind::Check.number(0)
-        } else {
+        if !call.is_peek {
             self.last_called = self.last_called.max(scheduler.now());
-            call.client
-        };
+        }
         if observed.is_shown {
             call.traced =
-                observers.call_is_made(client, call.node, &*call.request, scheduler.time());
+                observers.call_is_made(call.client, call.node, &*call.request, scheduler.time());
             observed.traced = call.traced;
         }
 
@@ -238,7 +232,7 @@ impl Clients {
             {
                 observers.note(
                     Some(node),
-                    EventKind::Note(Note::Noted(&text)),
+                    EventKind::Note(Note::Noted(text)),
                     nodes,
                     scheduler,
                 );
@@ -292,10 +286,9 @@ impl Clients {
         self.changes += 1;
         let call = &mut self.calls[index];
         call.status = status;
-        let client = call.client;
-        if ClientKind::of(client) != ClientKind::Planned {
+        let Client::Planned(client) = call.client else {
             return;
-        }
+        };
         self.unfinished -= 1;
         let waiting = &mut self.waiting[client];
         waiting.pop_front();

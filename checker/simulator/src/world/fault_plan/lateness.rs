@@ -4,8 +4,7 @@ use std::collections::HashMap;
 
 use crate::NodeId;
 use crate::basics::fingerprint::{fingerprint, rounded};
-use crate::fault::Fault;
-use crate::plan::TimerKey;
+use crate::plan::{Fault, TimerKey};
 
 /// The timers that fire late. A run creates this only if it plans such timers, or if a plan will be made from it:
 /// looking at a timer costs as much as formatting it.

@@ -3,9 +3,8 @@
 mod lateness;
 
 use self::lateness::Lateness;
-use crate::fault::Fault;
 use crate::node::store::{Handle, Store};
-use crate::plan::TimerKey;
+use crate::plan::{Fault, TimerKey};
 use crate::{NodeId, Time};
 
 /// The faults that begin at a time of their own, and the timers that fire late.

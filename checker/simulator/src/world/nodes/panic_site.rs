@@ -1,6 +1,6 @@
 //! What the story of a panic says about the node that raised it.
 
-use formats::panic_site::PanicSite;
+use formats::trace::PanicSite;
 
 use super::Nodes;
 use crate::basics::outline::outline;
@@ -23,6 +23,7 @@ impl Nodes {
         // A custom `Debug` may rely on the very invariant that the callback has broken.
         let state = catch(|| actor.debug()).unwrap_or_default();
         Some(PanicSite {
+            node: node.index(),
             functions,
             state: outline(&state),
         })

@@ -1,8 +1,7 @@
 //! The faults that really happened in a run, from which a plan is made.
 
 use crate::Time;
-use crate::fault::Fault;
-use crate::plan::MessageKey;
+use crate::plan::{Fault, MessageKey};
 use crate::world::weather::Treatment;
 
 /// A run does not end before a fault of at least this length does, in microseconds: what nodes do during a long silence

@@ -1,12 +1,10 @@
 //! What observers learn about crashes, pauses, partitions, clocks and liars.
 
-use formats::event::EventKind;
-
 use super::torn::record_tear;
 use super::{FaultLog, Observers, Tag};
-use crate::fault::Fault;
 use crate::node::disk::TornKey;
-use crate::trace::TraceSpanKind;
+use crate::plan::Fault;
+use crate::trace::{EventKind, TraceSpanKind};
 use crate::world::nodes::Nodes;
 use crate::world::scheduler::Scheduler;
 use crate::{NodeId, Time};
@@ -51,7 +49,7 @@ impl Observers {
     pub fn node_has_stopped(
         &mut self,
         node: NodeId,
-        event: EventKind<'_>,
+        event: EventKind,
         torn: &[TornKey],
         nodes: &Nodes,
         scheduler: &Scheduler,

@@ -16,6 +16,8 @@ pub(crate) enum Announcement<'a> {
         with: &'a str,
         at: Time,
     },
+    /// The function of an exercise without nodes is about to run, with this input.
+    EnteringFunction { with: &'a str },
     /// The next callback handles a peek that the story does not show.
     Hidden,
     /// The callback has returned.

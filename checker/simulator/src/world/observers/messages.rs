@@ -2,14 +2,11 @@
 
 use std::ops::Range;
 
-use formats::event::EventKind;
-
 use super::{Observers, Position, Tag, TargetKey, Targets};
 use crate::NodeId;
-use crate::fault::Fault;
 use crate::node::store::Handle;
-use crate::plan::{MessageKey, TimerKey};
-use crate::trace::Fate;
+use crate::plan::{Fault, MessageKey, TimerKey};
+use crate::trace::{EventKind, Fate};
 use crate::world::nodes::{Callback, Nodes};
 use crate::world::scheduler::{Delivery, Scheduler, UNTRACED};
 
@@ -208,7 +205,7 @@ impl Observers {
         scheduler: &Scheduler,
     ) {
         if self.recorder.is_some() {
-            let timer = &scheduler.store.show_timer(timer);
+            let timer = scheduler.store.show_timer(timer);
             self.note(Some(node), EventKind::Timer { timer }, nodes, scheduler);
         }
         self.imprint(Tag::Timer, node, 0, scheduler.now());

@@ -15,8 +15,6 @@ mod sightings;
 mod targets;
 mod torn;
 
-use formats::event::{EventKind, Note};
-
 pub(crate) use eventful::Eventful;
 pub(crate) use fault_history::{FaultHistory, Kinds};
 pub(crate) use fault_log::FaultLog;
@@ -31,10 +29,9 @@ use super::nodes::{Callback, Nodes, Slot, SyncPoint};
 use super::scheduler::Scheduler;
 use crate::basics::{call_sites, marks};
 use crate::node::context::Action;
-use crate::node::disk::DiskAction;
 use crate::node::payload::Payload;
 use crate::plan::MessageKey;
-use crate::trace::Trace;
+use crate::trace::{Client, EventKind, Note, Trace};
 use crate::{NodeId, Time};
 
 /// What a run records. Only the fingerprint and the history of faults are always kept.
@@ -171,7 +168,7 @@ impl Observers {
     pub(super) fn note(
         &mut self,
         node: Option<NodeId>,
-        what: EventKind<'_>,
+        what: EventKind,
         nodes: &Nodes,
         scheduler: &Scheduler,
     ) {
@@ -185,7 +182,7 @@ impl Observers {
     }
 
     /// Adds a note to the trace, however long the run is.
-    pub(super) fn force_note(&mut self, node: NodeId, note: Note<'_>, now: Time) {
+    pub(super) fn force_note(&mut self, node: NodeId, note: Note, now: Time) {
         if let Some(recorder) = &mut self.recorder {
             recorder.force(now, node, EventKind::Note(note));
         }
@@ -222,7 +219,9 @@ impl Observers {
         let name = nodes.name(peer);
         self.note(
             Some(node),
-            EventKind::Disconnect { peer: name },
+            EventKind::Disconnect {
+                peer: name.to_owned(),
+            },
             nodes,
             scheduler,
         );
@@ -239,7 +238,7 @@ impl Observers {
     #[inline]
     pub(super) fn call_is_made(
         &mut self,
-        client: usize,
+        client: Client,
         node: NodeId,
         request: &dyn Payload,
         now: Time,
@@ -354,23 +353,6 @@ impl Observers {
         {
             recorder.state(node, state);
         }
-    }
-
-    pub(super) fn record_disk_action(
-        &mut self,
-        node: NodeId,
-        action: &DiskAction,
-        nodes: &Nodes,
-        scheduler: &Scheduler,
-    ) {
-        let what = match action {
-            DiskAction::Write { key, value } => EventKind::Write {
-                key,
-                value: value.as_deref(),
-            },
-            DiskAction::Sync => EventKind::Sync,
-        };
-        self.note(Some(node), what, nodes, scheduler);
     }
 
     /// Records an action if it sets or cancels a timer.

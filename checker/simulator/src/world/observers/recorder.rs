@@ -10,12 +10,11 @@
 use crate::basics::{call_sites, cut, marks, pulse};
 use crate::node::payload::Payload;
 use crate::trace::{
-    Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage, TraceSpan, TraceSpanKind,
-    TraceTimer,
+    Client, EventKind, Failure, Fate, Gap, TRACE_FORMAT, Trace, TraceCall, TraceEvent,
+    TraceMessage, TraceSpan, TraceSpanKind, TraceTimer, Write,
 };
 use crate::world::limits::Limits;
 use crate::{NodeId, Time};
-use formats::event::EventKind;
 use formats::label::LONGEST;
 use formats::order::OrderBy;
 
@@ -91,6 +90,7 @@ impl Recorder {
                 calls: Vec::new(),
                 spans: Vec::new(),
                 violation: None,
+                failure: Failure::default(),
                 end: Time::ZERO,
                 chart: None,
             },
@@ -178,7 +178,7 @@ impl Recorder {
         &mut self,
         at: Time,
         node: Option<NodeId>,
-        what: EventKind<'_>,
+        what: EventKind,
         state: impl FnOnce() -> String,
     ) {
         use EventKind::*;
@@ -203,7 +203,7 @@ impl Recorder {
                 Crash { .. } | MachineLoss | Restart | Request { .. } | Heal
             );
         let mut event = TraceEvent::new(at, node.map(NodeId::index), what);
-        if let Some(node) = node.filter(|_| what.begins_callback()) {
+        if let Some(node) = node.filter(|_| event.what.begins_callback()) {
             if !self.has_room() {
                 self.miss(node);
                 event.gap = Some(Gap::Around);
@@ -224,7 +224,7 @@ impl Recorder {
             marks::mark(&self.trace.events.len());
         } else if !is_outcome && !is_landmark {
             let is_followed = node.is_none_or(|node| self.follows(node));
-            if !is_followed || self.events_left == 0 && !self.takes_without_room(what) {
+            if !is_followed || self.events_left == 0 && !self.takes_without_room(&event.what) {
                 return;
             }
         }
@@ -235,12 +235,12 @@ impl Recorder {
     }
 
     /// Without its last writes, a callback would seem to sync values that it has overwritten.
-    fn takes_without_room(&mut self, what: EventKind<'_>) -> bool {
+    fn takes_without_room(&mut self, what: &EventKind) -> bool {
         const BYTES_PER_EVENT: usize = 200;
-        let EventKind::Write { key, value } = what else {
-            return what == EventKind::Sync;
+        let EventKind::Write(Write { key, value, .. }) = what else {
+            return *what == EventKind::Sync;
         };
-        let bytes = BYTES_PER_EVENT + key.len() + value.map_or(0, str::len);
+        let bytes = BYTES_PER_EVENT + key.len() + value.as_ref().map_or(0, String::len);
         self.spare_bytes = self.spare_bytes.saturating_sub(bytes);
         self.spare_bytes > 0
     }
@@ -259,17 +259,21 @@ impl Recorder {
             .events
             .iter()
             .filter(|it| it.node == Some(node.index()));
-        let writes = own.filter_map(|event| match event.kind() {
-            EventKind::Write { key, value } => Some((event.at, key, value)),
+        let writes = own.filter_map(|event| match &event.what {
+            EventKind::Write(write) => Some((event.at, write)),
             _ => None,
         });
         let mut undone = Vec::new();
-        for (_, key, _) in writes.clone().filter(|(at, ..)| *at >= from) {
-            let earlier = writes
-                .clone()
-                .rfind(|(at, other, _)| *at < from && *other == key);
-            let value = earlier.and_then(|(.., value)| value);
-            let write = TraceEvent::new(now, Some(node.index()), EventKind::Write { key, value });
+        for (_, lost) in writes.clone().filter(|(at, _)| *at >= from) {
+            let earlier = writes.clone().rfind(|(at, other)| {
+                *at < from && other.key == lost.key && other.part == lost.part
+            });
+            let restoring = Write {
+                key: lost.key.clone(),
+                part: lost.part,
+                value: earlier.and_then(|(_, write)| write.value.clone()),
+            };
+            let write = TraceEvent::new(now, Some(node.index()), EventKind::Write(restoring));
             if !undone.contains(&write) {
                 undone.push(write);
             }
@@ -375,7 +379,7 @@ impl Recorder {
 
     pub fn call(
         &mut self,
-        client: usize,
+        client: Client,
         node: NodeId,
         called: Time,
         request: &dyn Payload,

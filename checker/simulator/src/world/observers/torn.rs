@@ -3,7 +3,7 @@
 use super::recorder::Recorder;
 use crate::node::disk::{Damage, TornKey};
 use crate::{NodeId, Time};
-use formats::event::{EventKind, Note};
+use formats::trace::{EventKind, Note, Write};
 
 /// How many keys a story names for each kind of damage.
 const KEYS_IN_A_STORY: usize = 3;
@@ -16,11 +16,11 @@ pub(super) fn record_tear(recorder: &mut Recorder, node: NodeId, keys: &[TornKey
     }
 
     let text = in_words(keys);
-    recorder.force(now, node, EventKind::Note(Note::TornWrite(&text)));
+    recorder.force(now, node, EventKind::Note(Note::TornWrite(text)));
     for TornKey { key, damage, value } in keys {
         if matches!(damage, Damage::Garbled | Damage::PartlyLost) {
-            let value = value.as_deref();
-            recorder.force(now, node, EventKind::Write { key, value });
+            let write = Write::whole(key, value.clone());
+            recorder.force(now, node, EventKind::Write(write));
             recorder.force(now, node, EventKind::Sync);
         }
     }

@@ -1,8 +1,7 @@
 //! Finds the rows that an author names: by lane, by kind, or by time and words.
 
-use formats::event::EventKind;
 use formats::order::OrderBy;
-use formats::trace::{Trace, TraceSpanKind};
+use formats::trace::{EventKind, Trace, TraceSpanKind};
 
 use super::super::faults::fault_style;
 use super::super::moments::{Moment, MomentKind};
@@ -41,7 +40,7 @@ pub fn kinds(trace: &Trace, what: MomentKind) -> Vec<&str> {
             TraceSpanKind::Cut { .. } if what == MomentKind::Ends(span) => vec!["reconnections"],
             _ => Vec::new(),
         },
-        MomentKind::Event(event) => match trace.events[event].kind() {
+        MomentKind::Event(event) => match trace.events[event].what {
             EventKind::Timer { .. } | EventKind::Disconnect { .. } => vec!["timers"],
             EventKind::Note(_) => vec!["notes"],
             EventKind::Violation { .. } => vec!["verdict"],

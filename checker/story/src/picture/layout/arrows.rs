@@ -1,7 +1,6 @@
 //! Arrows for messages, requests and responses from one column to another.
 
-use formats::event::EventKind;
-use formats::trace::{Fate, TraceMessage};
+use formats::trace::{EventKind, Fate, TraceMessage};
 
 use super::super::moments::{Moment, MomentKind};
 use super::places::Places;
@@ -95,7 +94,7 @@ fn arrow(places: &Places<'_>, walls: &[Wall], moment: &Moment, y: f64) -> Option
     let client = |call| (places.client(call), y);
     let asked = |call: usize| (columns.node(trace.calls[call].node), y);
     let arrow = match moment.what {
-        MomentKind::Event(event) => match trace.events[event].kind() {
+        MomentKind::Event(event) => match trace.events[event].what {
             EventKind::Deliver { message } => {
                 let message = &trace.messages[message];
                 if message.from == message.to {

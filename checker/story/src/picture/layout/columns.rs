@@ -1,7 +1,6 @@
 //! The columns for clients and nodes, and the names above them.
 
-use formats::event::EventKind;
-use formats::trace::Trace;
+use formats::trace::{EventKind, Trace};
 
 use super::super::faults::{FaultPlacement, fault_style};
 use super::super::label::{self, cut, one_line, width};
@@ -136,7 +135,7 @@ impl Columns {
 pub fn active(trace: &Trace) -> Vec<bool> {
     let mut active = vec![false; trace.nodes.len()];
     for event in &trace.events {
-        if let (Some(node), false) = (event.node, event.kind() == EventKind::Start) {
+        if let (Some(node), false) = (event.node, event.what == EventKind::Start) {
             active[node] = true;
         }
     }
@@ -159,7 +158,7 @@ pub fn active(trace: &Trace) -> Vec<bool> {
 /// The node to the left of a label. Returns `None` for labels of arrows, which are between two columns.
 fn beside(trace: &Trace, what: MomentKind) -> Option<usize> {
     let has_arrow = match what {
-        MomentKind::Event(event) => match trace.events[event].kind() {
+        MomentKind::Event(event) => match trace.events[event].what {
             EventKind::Deliver { message } => {
                 trace.messages[message].from != trace.messages[message].to
             }

@@ -1,7 +1,6 @@
 //! What the label of a row says, in few words.
 
-use formats::event::EventKind;
-use formats::trace::{Fate, Trace};
+use formats::trace::{EventKind, Fate, Trace};
 
 use super::super::label::message_label;
 use super::super::moments::{MomentKind, edge};
@@ -24,14 +23,14 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
     };
     let said = |text: &str, style| ended(text, "", style);
     match what {
-        MomentKind::Event(index) => match trace.events[index].kind() {
-            EventKind::Request { call } => said(&trace.calls[call].request, LabelStyle::Call),
+        MomentKind::Event(index) => match &trace.events[index].what {
+            EventKind::Request { call } => said(&trace.calls[*call].request, LabelStyle::Call),
             EventKind::Reply { call } => {
-                let response = trace.calls[call].response.as_deref();
+                let response = trace.calls[*call].response.as_deref();
                 said(response.unwrap_or_default(), LabelStyle::Call)
             }
             EventKind::Deliver { message } => {
-                let message = &trace.messages[message];
+                let message = &trace.messages[*message];
                 match (message.copy_of, message.delayed) {
                     (Some(_), _) => ended(&message_label(message), " · again", LabelStyle::Fault),
                     (None, Some(late)) => {
@@ -46,7 +45,7 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
             }
             EventKind::Timer { timer } => said(&compact(timer), LabelStyle::Timer),
             EventKind::Note(note) => said(&note.to_string(), LabelStyle::Note),
-            EventKind::Crash { lost: [] } => said("crash", LabelStyle::Fault),
+            EventKind::Crash { lost } if lost.is_empty() => said("crash", LabelStyle::Fault),
             EventKind::Crash { lost } => said(
                 &format!("crash, loses {}", lost.join(", ")),
                 LabelStyle::Fault,
@@ -61,9 +60,7 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
                 said(&headline(text).replace('`', ""), LabelStyle::Violation)
             }
             // These have no row of their own.
-            EventKind::Start | EventKind::Write { .. } | EventKind::Sync => {
-                said("", LabelStyle::Note)
-            }
+            EventKind::Start | EventKind::Write(_) | EventKind::Sync => said("", LabelStyle::Note),
         },
         MomentKind::Disk(first, last) => said(&disk_words(trace, first, last), LabelStyle::Disk),
         MomentKind::Undelivered(index) => {
@@ -91,10 +88,11 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
 pub fn disk_words(trace: &Trace, first: usize, last: usize) -> String {
     let mut text = String::new();
     for event in &trace.events[first..=last] {
-        match event.kind() {
-            EventKind::Write { key, value } => {
+        match &event.what {
+            EventKind::Write(write) => {
+                let key = write.target();
                 text.push_str(if text.is_empty() { "write " } else { ", " });
-                match value {
+                match &write.value {
                     Some(value) => text.push_str(&format!("{key}={}", value.replace('"', ""))),
                     None => text.push_str(&format!("no {key}")),
                 }

@@ -1,7 +1,6 @@
 //! The rows, one per moment, each with its arrow or sign and its label.
 
-use formats::event::EventKind;
-use formats::trace::Trace;
+use formats::trace::{EventKind, Trace};
 
 use super::super::moments::{MomentKind, edge};
 use super::super::style::Sign;
@@ -60,7 +59,7 @@ pub(super) fn rows(places: &Places<'_>, arrows: &[Option<Arrow>], phrases: &[Phr
 
 fn sign(trace: &Trace, what: MomentKind) -> Option<Sign> {
     match what {
-        MomentKind::Event(event) => match trace.events[event].kind() {
+        MomentKind::Event(event) => match trace.events[event].what {
             EventKind::Deliver { message } => {
                 let message = &trace.messages[message];
                 let is_to_itself = message.from == message.to;
@@ -74,7 +73,7 @@ fn sign(trace: &Trace, what: MomentKind) -> Option<Sign> {
             EventKind::Violation { .. } => Some(Sign::Violation),
             _ => None,
         },
-        MomentKind::Disk(_, last) => match trace.events[last].kind() {
+        MomentKind::Disk(_, last) => match trace.events[last].what {
             EventKind::Sync => Some(Sign::Synced),
             _ => Some(Sign::Unsynced),
         },

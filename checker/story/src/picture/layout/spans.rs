@@ -1,8 +1,7 @@
 //! Everything with a duration: calls, crashes, pauses, wrong clocks, liars and partitions.
 
 use formats::Time;
-use formats::event::EventKind;
-use formats::trace::{TraceMessage, TraceSpan, TraceSpanKind};
+use formats::trace::{EventKind, TraceMessage, TraceSpan, TraceSpanKind};
 
 use super::super::faults::{FaultPlacement, Mark, fault_style};
 use super::super::moments::{MomentKind, cuts_off};
@@ -39,7 +38,7 @@ pub(super) fn calls(places: &Places<'_>) -> Vec<(f64, f64, f64, Answered)> {
     let mut requested = vec![None; trace.calls.len()];
     let mut replied = vec![None; trace.calls.len()];
     for (index, event) in trace.events.iter().enumerate() {
-        match event.kind() {
+        match event.what {
             EventKind::Request { call } => requested[call] = Some(index),
             EventKind::Reply { call } => replied[call] = Some(index),
             _ => {}
@@ -146,9 +145,9 @@ fn extent(places: &Places<'_>, span: usize) -> (f64, f64) {
     let fault = &places.trace.spans[span];
     let (from, until) = match fault_style(places.trace, fault).shown {
         FaultPlacement::AsEvents([begins, ends]) => {
-            let find = |at: Time, is: fn(EventKind<'_>) -> bool| {
+            let find = |at: Time, is: fn(&EventKind) -> bool| {
                 let event = places.trace.events.iter().position(|event| {
-                    event.node == fault.what.node() && event.at == at && is(event.kind())
+                    event.node == fault.what.node() && event.at == at && is(&event.what)
                 })?;
                 Some(places.of_event(event))
             };

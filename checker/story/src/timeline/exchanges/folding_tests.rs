@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use formats::event::EventKind;
 use formats::evidence::FailureKind;
-use formats::trace::Trace;
+use formats::trace::{EventKind, Trace, Write};
 use rand::{RngExt, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
@@ -75,10 +74,8 @@ fn a_step_that_changes_a_shown_key_is_never_folded_as_another_keys() {
                 2 => values.values_mut().for_each(|value| *value = number),
                 choice @ (3 | 4) => {
                     let (key, value) = [("data/x", "1"), ("snapshot", "{\"x\":1}")][choice - 3];
-                    let value = Some(value);
-                    script
-                        .event(EventKind::Write { key, value })
-                        .event(EventKind::Sync);
+                    let write = Write::whole(key, Some(value.to_owned()));
+                    script.event(EventKind::Write(write)).event(EventKind::Sync);
                     writes_x = true;
                 }
                 _ => {}

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use formats::Time;
-use formats::event::{ClientKind, EventKind};
 use formats::evidence::{Evidence, FailureKind};
-use formats::trace::{Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage};
+use formats::trace::{
+    Client, EventKind, Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage,
+};
 
 struct Generator {
     trace: Trace,
@@ -28,6 +29,7 @@ pub fn random_run(seed: u64) -> Trace {
             calls: Vec::new(),
             spans: Vec::new(),
             violation: None,
+            failure: Default::default(),
             end: Time::ZERO,
             chart: None,
         },
@@ -44,15 +46,26 @@ pub fn random_run(seed: u64) -> Trace {
         run.step();
     }
     run.trace.nodes.push(format!("n{nodes}"));
-    run.event(nodes, EventKind::Timer { timer: "Alone" });
+    run.event(
+        nodes,
+        EventKind::Timer {
+            timer: "Alone".to_owned(),
+        },
+    );
 
-    let violation = EventKind::Violation { text: "" };
+    let violation = EventKind::Violation {
+        text: "".to_owned(),
+    };
     run.trace
         .events
         .push(TraceEvent::new(run.trace.end, None, violation));
     run.trace.violation = Some(run.trace.end);
     if let Some(call) = run.trace.calls.len().checked_sub(2) {
-        Evidence::new(FailureKind::MissedDeadline, vec![call], Vec::new()).store(&mut run.trace);
+        run.trace.failure.evidence = Some(Evidence::new(
+            FailureKind::MissedDeadline,
+            vec![call],
+            Vec::new(),
+        ));
     }
     run.trace
 }
@@ -66,7 +79,7 @@ impl Generator {
         (self.random >> 33) as usize % bound
     }
 
-    fn event(&mut self, node: usize, kind: EventKind<'_>) -> &mut TraceEvent {
+    fn event(&mut self, node: usize, kind: EventKind) -> &mut TraceEvent {
         self.trace
             .events
             .push(TraceEvent::new(self.trace.end, Some(node), kind));
@@ -85,13 +98,13 @@ impl Generator {
         let node = self.below(self.trace.nodes.len());
         match self.below(self.calm) {
             0 => {
-                self.event(node, EventKind::Crash { lost: &[] });
+                self.event(node, EventKind::Crash { lost: Vec::new() });
                 self.callback(node, EventKind::Restart);
             }
             choice @ 1..7 => {
                 let call = self.trace.calls.len();
                 self.trace.calls.push(TraceCall {
-                    client: ClientKind::Check.number(call),
+                    client: Client::Check(call),
                     node,
                     called: self.trace.end,
                     answered: None,
@@ -102,14 +115,19 @@ impl Generator {
                     self.callback(node, EventKind::Request { call });
                 }
             }
-            _ => self.callback(node, EventKind::Timer { timer: "Tick" }),
+            _ => self.callback(
+                node,
+                EventKind::Timer {
+                    timer: "Tick".to_owned(),
+                },
+            ),
         }
     }
 
-    fn callback(&mut self, node: usize, input: EventKind<'_>) {
+    fn callback(&mut self, node: usize, input: EventKind) {
         let cause = self.trace.events.len();
         let state = (self.below(3) == 0).then(|| format!("Node {{ value: {cause} }}"));
-        self.event(node, input).state = state;
+        self.event(node, input.clone()).state = state;
 
         let fields = format!("(k{}, {})", self.below(2), self.below(self.variety));
         match (self.below(8), input) {

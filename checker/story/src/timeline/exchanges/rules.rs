@@ -3,8 +3,6 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use formats::event::ClientKind;
-
 use super::super::Timeline;
 use super::super::steps::{Input, Step};
 use super::super::why::keys_in;
@@ -158,7 +156,7 @@ impl<'f> Folder<'f> {
     }
 
     fn is_planned(&self, call: usize) -> bool {
-        ClientKind::of(self.timeline.trace.calls[call].client) == ClientKind::Planned
+        self.timeline.trace.calls[call].client.is_planned()
     }
 
     fn ends_preparation(&self, exchange: usize) -> bool {

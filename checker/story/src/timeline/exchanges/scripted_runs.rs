@@ -1,10 +1,11 @@
 //! Runs of two nodes that a test writes step by step.
 
 use formats::Time;
-use formats::event::{ClientKind, EventKind};
 use formats::evidence::{Evidence, FailureKind};
 use formats::label::label;
-use formats::trace::{Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage};
+use formats::trace::{
+    Client, EventKind, Fate, TRACE_FORMAT, Trace, TraceCall, TraceEvent, TraceMessage,
+};
 
 /// Each callback takes place a millisecond after the one before it.
 pub struct Script {
@@ -23,6 +24,7 @@ impl Script {
             calls: Vec::new(),
             spans: Vec::new(),
             violation: None,
+            failure: Default::default(),
             end: Time::ZERO,
             chart: None,
         };
@@ -33,7 +35,7 @@ impl Script {
         script
     }
 
-    fn begin(&mut self, node: usize, input: EventKind<'_>) -> &mut Script {
+    fn begin(&mut self, node: usize, input: EventKind) -> &mut Script {
         self.trace.end = Time::from_micros(self.trace.end.as_micros() + 1_000);
         self.callback = self.trace.events.len();
         let event = TraceEvent::new(self.trace.end, Some(node), input);
@@ -46,7 +48,7 @@ impl Script {
     }
 
     /// Adds an event to the latest callback.
-    pub fn event(&mut self, kind: EventKind<'_>) -> &mut Script {
+    pub fn event(&mut self, kind: EventKind) -> &mut Script {
         let event = TraceEvent::new(self.trace.end, Some(self.node()), kind);
         self.trace.events.push(event);
         self
@@ -58,14 +60,19 @@ impl Script {
     }
 
     pub fn timer(&mut self, node: usize, timer: &str) -> &mut Script {
-        self.begin(node, EventKind::Timer { timer })
+        self.begin(
+            node,
+            EventKind::Timer {
+                timer: timer.to_owned(),
+            },
+        )
     }
 
     pub fn call(&mut self, node: usize, request: &str) -> &mut Script {
         let call = self.trace.calls.len();
         self.begin(node, EventKind::Request { call });
         self.trace.calls.push(TraceCall {
-            client: ClientKind::Check.number(call),
+            client: Client::Check(call),
             node,
             called: self.trace.end,
             answered: None,
@@ -104,11 +111,13 @@ impl Script {
 
     /// Ends the run with a failure that blames this call.
     pub fn fail(mut self, kind: FailureKind, call: usize) -> Trace {
-        let violation = EventKind::Violation { text: "" };
+        let violation = EventKind::Violation {
+            text: "".to_owned(),
+        };
         let event = TraceEvent::new(self.trace.end, None, violation);
         self.trace.events.push(event);
         self.trace.violation = Some(self.trace.end);
-        Evidence::new(kind, vec![call], Vec::new()).store(&mut self.trace);
+        self.trace.failure.evidence = Some(Evidence::new(kind, vec![call], Vec::new()));
         self.trace
     }
 }

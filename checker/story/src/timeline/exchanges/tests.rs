@@ -3,8 +3,7 @@
 use std::collections::HashSet;
 use std::mem::discriminant;
 
-use formats::event::EventKind;
-use formats::trace::{Fate, Trace};
+use formats::trace::{EventKind, Fate, Trace};
 use unicode_width::UnicodeWidthStr;
 
 use super::super::Line;
@@ -213,7 +212,7 @@ fn a_message_in_a_wrapper_is_called_by_its_own_variant() {
 fn a_reply_that_leads_to_nothing_shows_what_it_changes() {
     let mut trace = recorded("leads/second-round");
     let rejection = trace.events.iter().position(|event| {
-        let EventKind::Deliver { message } = event.kind() else {
+        let EventKind::Deliver { message } = event.what else {
             return false;
         };
         let message = &trace.messages[message];
@@ -221,7 +220,7 @@ fn a_reply_that_leads_to_nothing_shows_what_it_changes() {
     });
     let rejection = rejection.unwrap();
     let mut earlier = trace.events[..rejection].iter().rev();
-    let state = earlier.find_map(|event| event.node_state().filter(|_| event.node == Some(0)));
+    let state = earlier.find_map(|event| event.state.as_deref().filter(|_| event.node == Some(0)));
     trace.events[rejection].state = state.map(|state| state.replacen("{ ", "{ gave_up: true, ", 1));
 
     let told = told(&trace, 200);

@@ -3,11 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use formats::event::EventKind;
 use formats::label::label;
-use formats::trace::{Gap, Trace, TraceEvent};
+use formats::trace::{EventKind, Gap, Trace, TraceEvent};
 
-use super::super::writes::list_of;
 use super::{Input, Step};
 
 /// The callbacks and crashes in order, without the messages that they sent.
@@ -19,7 +17,7 @@ pub fn steps(trace: &Trace) -> Vec<Step> {
             continue;
         };
 
-        if let Some(input) = input(event.kind()) {
+        if let Some(input) = input(&event.what) {
             if let (Input::Crash(_), Some(last)) = (&input, node.step) {
                 node.crash(&mut steps[last], event);
             }
@@ -67,7 +65,7 @@ impl Node {
             timers: event.timers.clone(),
             is_whole: event.gap != Some(Gap::Around),
             follows_gap: event.gap.is_some(),
-            changes_machine: event.kind() == EventKind::MachineLoss
+            changes_machine: event.what == EventKind::MachineLoss
                 || trace.starts_replacement(index),
             state: Arc::clone(&self.text),
             ..Step::new(event.at, index, event.node, input)
@@ -88,7 +86,7 @@ impl Node {
     fn add_effect(&mut self, step: &mut Step, event: &TraceEvent) {
         // A callback takes no time. What a check's unrecorded call notes or writes later belongs to no step.
         let is_in_step = step.at == event.at;
-        match event.kind() {
+        match &event.what {
             EventKind::Note(note) if note.on_fault().is_some() => {
                 if let Input::Crash(_) = step.input {
                     step.broken_assumption = note.on_fault();
@@ -96,16 +94,13 @@ impl Node {
             }
             // These writes only restore the disk's earlier contents.
             _ if step.broken_assumption.is_some() => {}
-            EventKind::Reply { call } => step.answered.push(call),
+            EventKind::Reply { call } => step.answered.push(*call),
             EventKind::Note(note) if is_in_step => step.notes.push(note.to_string()),
-            EventKind::Write { key, value } => {
-                // An entry of a list has a key like `log[3]`, but a crash loses `log`.
-                let list = list_of(key);
-                self.unsynced.push(list.to_owned());
+            EventKind::Write(write) => {
+                self.unsynced.push(write.key.clone());
                 if is_in_step {
-                    step.unsynced.push(list.to_owned());
-                    step.unsynced_writes
-                        .add(key.to_owned(), value.map(str::to_owned));
+                    step.unsynced.push(write.key.clone());
+                    step.unsynced_writes.add(write.clone());
                 }
             }
             EventKind::Sync if is_in_step => {
@@ -134,7 +129,7 @@ impl Node {
 
 /// Whether the crash may have struck at a sync inside `step`, before its state was recorded.
 fn may_be_cut_short(step: &Step, crash: &TraceEvent) -> bool {
-    let can_strike_at_sync = crash.kind() != EventKind::MachineLoss;
+    let can_strike_at_sync = crash.what != EventKind::MachineLoss;
     can_strike_at_sync && step.at == crash.at && step.changes.is_empty()
 }
 
@@ -143,12 +138,12 @@ fn remove_duplicates(keys: &mut Vec<String>) {
     keys.retain(|key| seen.insert(key.clone()));
 }
 
-fn input(what: EventKind<'_>) -> Option<Input> {
+fn input(what: &EventKind) -> Option<Input> {
     Some(match what {
         EventKind::Start => Input::Start,
         EventKind::Restart => Input::Restart,
-        EventKind::Request { call } => Input::Call(call),
-        EventKind::Deliver { message } => Input::Message(message),
+        EventKind::Request { call } => Input::Call(*call),
+        EventKind::Deliver { message } => Input::Message(*message),
         EventKind::Timer { timer } => Input::Timer(label(timer)),
         EventKind::Disconnect { peer } => Input::Disconnect(peer.to_owned()),
         EventKind::Crash { lost } => Input::Crash(lost.to_vec()),

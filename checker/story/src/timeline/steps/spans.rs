@@ -1,8 +1,7 @@
 //! The steps at which a lasting fault begins and ends. Crashes and restarts are events instead.
 
-use formats::event::Note;
 use formats::micros::micros_in_words;
-use formats::trace::{Trace, TraceSpan, TraceSpanKind};
+use formats::trace::{Note, Trace, TraceSpan, TraceSpanKind};
 
 use super::{Input, Step};
 
