@@ -69,10 +69,9 @@ pub fn audit(
             let mut taken = attempts.filter_map(|mut found| Some(found.pop()?.taken));
             let is_same =
                 |taken: &Taken| grader.basis(&task, &line.student, taken).file == line.basis.file;
-            let refused = Some(Taken::Refused(TOO_LATE.to_owned())).filter(|_| {
-                theirs.is_some()
-                    && matches!(&line.finding, Finding::Refused { reason } if reason == TOO_LATE)
-            });
+            let refused = (theirs.is_some()
+                && matches!(&line.finding, Finding::Refused { reason } if reason == TOO_LATE))
+            .then_some(Taken::Refused(TOO_LATE.to_owned()));
             let Some(taken) = refused.or_else(|| taken.find(is_same)) else {
                 found.changed.push(line.student.clone());
                 continue;

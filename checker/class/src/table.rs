@@ -35,7 +35,7 @@ fn numbered(bytes: &[u8]) -> Result<Vec<(u64, Row)>, String> {
         _ => &text,
     };
     // Names and numbers often contain commas, so a tie goes to the rarer delimiter, which comes later.
-    let tables = [b',', b';', b'\t'].map(|delimiter| split(text, delimiter));
+    let tables = b",;\t".map(|delimiter| split(text, delimiter));
     let divided = |rows: &Vec<(u64, Row)>| rows.iter().filter(|(_, row)| row.len() > 1).count();
     let tables = tables.into_iter().enumerate();
     // A single column can still contain quoted commas; then every delimiter gives the same cells.

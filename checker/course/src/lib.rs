@@ -8,6 +8,7 @@ pub mod book;
 pub mod diagnostics;
 pub mod error;
 pub mod exit;
+pub mod experiments;
 pub mod inlined;
 pub mod leftovers;
 pub mod manifest;

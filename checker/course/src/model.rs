@@ -1,12 +1,14 @@
 //! A course, after its files have been read and validated.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::manifest::debrief::Experiments;
-use crate::manifest::{FailureHint, Milestone};
+use crate::experiments::Experiments;
 use crate::paths::name_in;
+use formats::Family;
+use formats::evidence::FailureKind;
 use story::picture::Titled;
 
 /// The flawed service of an incident, in the folder of its solution.
@@ -134,6 +136,41 @@ pub enum Kind {
     Scenario,
     /// A service that works until a fault comes. The stub is that service, and the reader repairs it.
     Incident,
+}
+
+/// An exercise's place in a project.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Milestone {
+    /// The id of the project's first milestone, which can be this one.
+    pub project: String,
+    /// The variants of `Request` that no earlier milestone sends.
+    pub requests: Vec<String>,
+}
+
+/// A hint for every failure of some promises and kinds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailureHint {
+    /// The promises that it is for; empty for all.
+    pub promises: Vec<String>,
+    /// The kinds that it is for; empty for all.
+    pub kinds: Vec<FailureKind>,
+    /// The faults of which a story must have one; empty if it needs none.
+    pub faults: Vec<Family>,
+    /// The hint.
+    pub hint: String,
+}
+
+impl FailureHint {
+    /// Whether it is for this failure. One without evidence has no kind.
+    pub fn matches(&self, promise: &str, kind: Option<FailureKind>) -> bool {
+        (self.promises.is_empty() || self.promises.iter().any(|own| own == promise))
+            && (self.kinds.is_empty() || kind.is_some_and(|kind| self.kinds.contains(&kind)))
+    }
+
+    /// Whether it is for a story with these faults.
+    pub fn matches_faults(&self, seen: &BTreeSet<Family>) -> bool {
+        self.faults.is_empty() || self.faults.iter().any(|fault| seen.contains(fault))
+    }
 }
 
 /// A scenario that grades an exercise.

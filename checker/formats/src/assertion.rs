@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 use crate::Time;
 use crate::label::{Value, shorten};
 use crate::plan::Plan;
-use crate::trace::Trace;
 
 /// Selects a [`Mode`] by its name.
 pub const ASSERTIONS_VARIABLE: &str = "FAULTLINE_ASSERTIONS";
@@ -46,15 +45,6 @@ impl Mode {
         [Mode::Off, Mode::Check, Mode::Stop, Mode::Shrink]
             .into_iter()
             .find(|mode| mode.name() == name)
-    }
-
-    /// Returns the mode that records this trace again from its plan.
-    pub fn to_repeat(trace: &Trace) -> Mode {
-        match trace.broken_assertion() {
-            Some(assertion) if assertion.ends_run => Mode::Stop,
-            Some(_) => Mode::Check,
-            None => Mode::Off,
-        }
     }
 }
 

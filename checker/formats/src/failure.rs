@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::assertion::BrokenAssertion;
 use crate::evidence::{Dependency, Evidence};
-use crate::trace::Trace;
 
 /// The facts of a failure. Default: none, as in a run that passes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,31 +50,5 @@ impl Failure {
     /// Returns whether nothing is known.
     pub fn is_empty(&self) -> bool {
         *self == Failure::default()
-    }
-}
-
-// A submission can forge its trace, so these return only what refers to nodes and calls that exist.
-impl Trace {
-    /// Returns the calls and nodes that the check blames.
-    pub fn evidence(&self) -> Option<&Evidence> {
-        let evidence = self.failure.evidence.as_ref()?;
-        let fits = evidence.calls.iter().all(|call| *call < self.calls.len())
-            && evidence.nodes.iter().all(|node| *node < self.nodes.len());
-        fits.then_some(evidence)
-    }
-
-    /// Returns the first assertion that the nodes broke.
-    pub fn broken_assertion(&self) -> Option<&BrokenAssertion> {
-        let assertion = self.failure.assertion.as_ref()?;
-        let fits = assertion
-            .statements()
-            .all(|statement| statement.node < self.nodes.len());
-        fits.then_some(assertion)
-    }
-
-    /// Returns where a node panicked.
-    pub fn panic_site(&self) -> Option<&PanicSite> {
-        let site = self.failure.panic_site.as_ref()?;
-        (site.node < self.nodes.len()).then_some(site)
     }
 }

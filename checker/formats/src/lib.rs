@@ -25,6 +25,7 @@ pub mod evidence;
 #[doc(hidden)]
 pub mod extended_search;
 mod failure;
+mod failure_lookup;
 mod fault;
 #[doc(hidden)]
 pub mod folding;

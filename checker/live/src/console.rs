@@ -128,7 +128,7 @@ fn keys() -> io::Result<Receiver<u8>> {
     })?;
     thread::spawn(move || {
         let bytes = io::stdin().lock().bytes().map_while(io::Result::ok);
-        bytes.chain([b'q']).try_for_each(|key| typed.send(key))
+        bytes.chain(*b"q").try_for_each(|key| typed.send(key))
     });
     Ok(keys)
 }

@@ -24,17 +24,9 @@ const VOLATILE: [&str; 4] = [
 ];
 
 /// A hash of the inputs of a result.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Key {
     hasher: Fnv,
-}
-
-impl Default for Key {
-    fn default() -> Key {
-        Key {
-            hasher: Fnv::default(),
-        }
-    }
 }
 
 impl Key {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::{fs, slice};
 
 use course::error::{Error, Result};
-use course::manifest::debrief::{COSTS_TEST, SUITE, WhatIf};
+use course::experiments::{COSTS_TEST, SUITE, WhatIf};
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::debrief::Figure;
 

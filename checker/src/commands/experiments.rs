@@ -11,7 +11,7 @@ use crate::report::{self, Bar, Next, Report, what_if};
 use crate::{shared_crates, terminal};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::manifest::debrief::{Costs, Experiments, WhatIf};
+use course::experiments::{Costs, Experiments, WhatIf};
 use course::model::{Course, Exercise};
 use course::recordings::debrief::{Comparison, columns};
 use runner::debrief::{self, Suite};
@@ -45,7 +45,7 @@ pub fn experiment(
             !it.what_ifs.is_empty()
         }
     };
-    if !is_offered(&experiments) {
+    if !is_offered(experiments) {
         let others = course.exercises().filter(|it| is_offered(&it.experiments));
         let advice = match Vec::from_iter(others.map(|it| it.id.as_str())).join(", ") {
             none if none.is_empty() => "No exercise in this course does. Omit the flag.".to_owned(),
@@ -58,7 +58,7 @@ pub fn experiment(
             exercise.id
         )));
     }
-    let recorded = Comparison::read(&course.root, exercise, &experiments)?;
+    let recorded = Comparison::read(&course.root, exercise, experiments)?;
     let report = Report {
         root: &course.root,
         exercise,

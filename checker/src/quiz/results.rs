@@ -33,7 +33,7 @@ pub fn by_chapter(course: &Course, progress: &Progress) -> BTreeMap<String, Stri
             let count = |wanted| {
                 quiz.questions
                     .iter()
-                    .filter(|it| was_right(it, &progress) == Some(wanted))
+                    .filter(|it| was_right(it, progress) == Some(wanted))
                     .count()
             };
             let (chapter, all) = (&quiz.chapter, quiz.questions.len());

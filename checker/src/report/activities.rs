@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use course::manifest::debrief::Experiments;
+use course::experiments::Experiments;
 use course::model::{Edition, Exercise};
 use course::quiz;
 use runner::grading::uses_connections;
@@ -144,7 +144,7 @@ impl Activities {
 
         Activities {
             offered: offered.into_iter().flatten().collect(),
-            suggestion: live.or_else(|| first_experiment(&experiments)),
+            suggestion: live.or_else(|| first_experiment(experiments)),
             is_milestone: exercise.milestone.is_some(),
         }
     }

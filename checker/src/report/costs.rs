@@ -5,7 +5,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::layout::{WIDTH, hanging};
 use crate::terminal::plain;
-use course::manifest::debrief::Costs;
+use course::experiments::Costs;
 use course::recordings::debrief::{Comparison, Figure, LEGEND};
 use story::text::wrap;
 

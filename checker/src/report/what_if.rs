@@ -5,7 +5,7 @@ use super::outcome::replay_command;
 use super::story::Told;
 use super::{Brief, Report, in_full, styled};
 use crate::terminal::plain;
-use course::manifest::debrief::{Costs, WhatIf};
+use course::experiments::{Costs, WhatIf};
 use course::recordings::debrief::Comparison;
 use runner::grading::{self, ScenarioResult};
 use story::text::count;

@@ -146,7 +146,7 @@ impl<'t> Difference<'t> {
     /// All files in that output.
     pub fn all(raw: &'t str) -> Vec<Difference<'t>> {
         let fields: Vec<&str> = raw.split('\0').collect();
-        let read = |pair: &[&'t str]| match pair[0].split(' ').collect::<Vec<_>>()[..] {
+        let read = |pair: &[&'t str; 2]| match pair[0].split(' ').collect::<Vec<_>>()[..] {
             [_, mode, before, after, _] => Some(Difference {
                 before,
                 after,
@@ -155,7 +155,8 @@ impl<'t> Difference<'t> {
             }),
             _ => None,
         };
-        fields.chunks_exact(2).filter_map(read).collect()
+        let (pairs, _) = fields.as_chunks::<2>();
+        pairs.iter().filter_map(read).collect()
     }
 
     /// The entry for `update-index -z --index-info` that makes this change.

@@ -172,7 +172,7 @@ impl<'c> Verdict<'c> {
         if let Ok(result) = &graded
             && matches!(result, Graded::Ran { .. })
         {
-            self.offer = self.offer(&result);
+            self.offer = self.offer(result);
             self.assertion = result.assertion().cloned();
             let report = self.report(result);
             self.debrief = [report::cost_note(&report), report::pass(&report)].concat();
@@ -364,7 +364,7 @@ impl<'c> Verdict<'c> {
 
     /// The failure that is shown, in this detail.
     pub fn in_full(&self, detail: Detail) -> Option<Vec<String>> {
-        let graded = Graded::ran(Vec::new()).into();
+        let graded = Graded::ran(Vec::new());
         Some(report::analyzed_failure(
             &self.report(&graded),
             self.failure()?,

@@ -225,7 +225,7 @@ fn gather_exercise(
         gatherer.insert(&file(STUB_FILE), stub);
     }
 
-    let ungraded = course::manifest::debrief::SUITE;
+    let ungraded = course::experiments::SUITE;
     for name in ["Cargo.toml", "exercise.toml", "tests/grade.rs"] {
         gatherer.required(&file(name));
     }

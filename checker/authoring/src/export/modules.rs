@@ -5,7 +5,7 @@
 use super::gather::Gatherer;
 use checker::commands::LIVE_FILE;
 use course::diagnostics::problem::{Code, Problem};
-use course::manifest::debrief::SUITE;
+use course::experiments::SUITE;
 use course::rust_source::modules::{candidates, declared};
 
 /// Collects the modules below `file`, which was already collected. All of them must be in one of these folders: the first is the

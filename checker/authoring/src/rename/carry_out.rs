@@ -128,11 +128,8 @@ fn undo(root: &Path, unfinished: &Path) -> io::Result<()> {
     // Without the list, nothing has been changed yet.
     if let Ok(moves) = fs::read_to_string(unfinished.join(MOVES)) {
         let paths: Vec<PathBuf> = moves.lines().map(|path| root.join(path)).collect();
-        for pair in paths.chunks_exact(2).rev() {
-            if let [old, new] = pair
-                && !old.exists()
-                && new.exists()
-            {
+        for [old, new] in paths.as_chunks().0.iter().rev() {
+            if !old.exists() && new.exists() {
                 shift(new, old)?;
             }
         }

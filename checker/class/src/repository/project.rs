@@ -1,7 +1,7 @@
 //! The milestones that a repository covers, and where their files go.
 
 use checker::commands::LIVE_FILE;
-use course::manifest::debrief;
+use course::experiments;
 use course::model::{Course, Exercise};
 
 /// The repository's folder for the course's files.
@@ -53,7 +53,7 @@ impl<'c> Project<'c> {
 
     /// The path of the last milestone's ungraded scenarios in the course, if it has any.
     pub fn experiments(&self) -> Option<String> {
-        let file = format!("{}/{}", self.folder(self.last), debrief::SUITE);
+        let file = format!("{}/{}", self.folder(self.last), experiments::SUITE);
         self.course.root.join(&file).exists().then_some(file)
     }
 

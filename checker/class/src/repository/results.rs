@@ -2,7 +2,7 @@
 
 use checker::report::Bar;
 use course::error::{Error, Result};
-use course::manifest::debrief::WhatIf;
+use course::experiments::WhatIf;
 use course::model::{Course, Exercise};
 use course::recordings::debrief::Figure;
 use runner::debrief::{self, Suite};

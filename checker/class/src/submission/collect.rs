@@ -61,7 +61,7 @@ pub fn collect(
         } else {
             join(parent, &part.name)
         };
-        match shape(part, Some(clues).filter(|_| is_alone), is_known) {
+        match shape(part, is_alone.then_some(clues), is_known) {
             Shape::Download(name, parts) => Some(vec![(name, below(folder, parts))]),
             Shape::Class(name, parts) => {
                 // It can be a folder with each section's download.

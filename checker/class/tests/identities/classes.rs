@@ -329,7 +329,7 @@ fn term(seed: usize) {
         LAYOUTS[seed % LAYOUTS.len()],
         Random(seed.to_string()),
     );
-    let own_roster = Some(layout).filter(|_| layout == Moodle || !random.one_in(3));
+    let own_roster = (layout == Moodle || !random.one_in(3)).then_some(layout);
     let has_ids = layout != Brightspace && (layout != Canvas || own_roster.is_some());
     // Some come from another section. Where a download has only names, nothing could tell them from a namesake on the roster.
     // A plain folder can be named after a person, so the same holds for the username `zoe-book`.

@@ -91,12 +91,12 @@ impl Words<'_> {
 
     fn dependency(&self, cast: &Cast, edge: &Edge<'_>) -> Dependency {
         let place = self.history.transactions[edge.from].place;
-        let mut dependency = Dependency::default();
-        dependency.name = cast.name(edge.from);
-        dependency.operations = (self.steps)(place).join(", ");
-        dependency.call = (self.circumstances)(place);
-        dependency.reason = self.reason(cast, edge);
-        dependency
+        Dependency {
+            name: cast.name(edge.from),
+            operations: (self.steps)(place).join(", "),
+            call: (self.circumstances)(place),
+            reason: self.reason(cast, edge),
+        }
     }
 
     fn edge(&self, cast: &Cast, edge: &Edge<'_>) -> String {

@@ -6,7 +6,7 @@ use story::escape::html;
 
 use super::shelf::{Missing, Shelf};
 use crate::diagnostics::problem::{Code, Problem};
-use crate::manifest::debrief::Costs;
+use crate::experiments::Costs;
 use crate::recordings::debrief::{Comparison, LEGEND};
 
 pub(super) fn figure(root: &Path, shelf: &Shelf<'_>, id: &str) -> Result<String, Missing> {
@@ -18,7 +18,7 @@ pub(super) fn figure(root: &Path, shelf: &Shelf<'_>, id: &str) -> Result<String,
             problem.help("add `[costs]` to its `exercise.toml`, or remove this line"),
         ));
     };
-    let recorded = Comparison::read(root, &exercise, &experiments)
+    let recorded = Comparison::read(root, &exercise, experiments)
         .map_err(|problem| Missing::There(vec![problem]))?;
     let charts = String::from_iter(
         (0..recorded.columns().len()).map(|column| chart(costs, &recorded, column)),

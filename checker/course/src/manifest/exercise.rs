@@ -4,17 +4,18 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
-use super::debrief::{self, COSTS, Experiments, WHAT_IF};
-use super::failure_hints::{self, FAILURE, FailureHint};
+use super::debrief::{self, COSTS, WHAT_IF};
+use super::failure_hints::{self, FAILURE};
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
-use super::milestone::{self, MILESTONE, Milestone};
+use super::milestone::{self, MILESTONE};
 use super::stages::{self, STAGES};
 use super::table::{At, Keys, Reader, Table};
 use super::unique::check_unique;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
 use crate::diagnostics::source::Source;
-use crate::model::{Kind, Mistake, Scenario};
+use crate::experiments::Experiments;
+use crate::model::{FailureHint, Kind, Milestone, Mistake, Scenario};
 
 /// The minimum number of hints in a ladder: a nudge, an idea, a sketch.
 pub const HINTS: usize = 3;

@@ -1,13 +1,12 @@
 //! The tables `[[failure]]` of `exercise.toml`: hints by the broken promise, the kind of failure and the faults.
 
-use std::collections::BTreeSet;
-
 use formats::Family;
 use formats::evidence::FailureKind;
 
 use super::form::{Form, Value, optional, required};
 use super::table::Table;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
+use crate::model::FailureHint;
 
 const KINDS: [(&str, FailureKind); 4] = [
     ("wrong-answer", FailureKind::WrongAnswer),
@@ -51,32 +50,6 @@ pub(super) static FAILURE: Form = Form {
         ),
     ],
 };
-
-/// A hint for every failure of some promises and kinds.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FailureHint {
-    /// The promises that it is for; empty for all.
-    pub promises: Vec<String>,
-    /// The kinds that it is for; empty for all.
-    pub kinds: Vec<FailureKind>,
-    /// The faults of which a story must have one; empty if it needs none.
-    pub faults: Vec<Family>,
-    /// The hint.
-    pub hint: String,
-}
-
-impl FailureHint {
-    /// Whether it is for this failure. One without evidence has no kind.
-    pub fn matches(&self, promise: &str, kind: Option<FailureKind>) -> bool {
-        (self.promises.is_empty() || self.promises.iter().any(|own| own == promise))
-            && (self.kinds.is_empty() || kind.is_some_and(|kind| self.kinds.contains(&kind)))
-    }
-
-    /// Whether it is for a story with these faults.
-    pub fn matches_faults(&self, seen: &BTreeSet<Family>) -> bool {
-        self.faults.is_empty() || self.faults.iter().any(|fault| seen.contains(fault))
-    }
-}
 
 pub(super) fn read(table: &Table) -> Option<FailureHint> {
     Some(FailureHint {

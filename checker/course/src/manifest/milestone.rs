@@ -3,6 +3,7 @@
 use super::form::{Form, ID, Value, optional, required};
 use super::id::check_id;
 use super::table::{At, Keys, Table};
+use crate::model::Milestone;
 
 pub(super) static MILESTONE: Form = Form {
     keys: &[
@@ -18,15 +19,6 @@ pub(super) static MILESTONE: Form = Form {
         ),
     ],
 };
-
-/// An exercise's place in a project.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Milestone {
-    /// The id of the project's first milestone, which can be this one.
-    pub project: String,
-    /// The variants of `Request` that no earlier milestone sends.
-    pub requests: Vec<String>,
-}
 
 /// Reads the table, with the place where it names its project.
 pub(super) fn read(top: &Table) -> Option<At<Milestone>> {

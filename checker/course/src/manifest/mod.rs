@@ -5,7 +5,7 @@
 //! To add a key, extend both the manifest's form and its parser, and then regenerate the schemas.
 
 mod course;
-pub mod debrief;
+mod debrief;
 pub mod exercise;
 mod failure_hints;
 pub mod form;
@@ -23,6 +23,4 @@ pub mod unique;
 pub use course::{
     COURSE, COURSE_FORMAT, ChapterManifest, CourseManifest, STUDENTS, check_format, parse,
 };
-pub use failure_hints::FailureHint;
-pub use milestone::Milestone;
 pub use read::read_patience;

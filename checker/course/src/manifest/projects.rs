@@ -3,11 +3,10 @@
 use std::ops::Range;
 
 use super::exercise::ExerciseManifest;
-use super::milestone::Milestone;
 use super::root::COURSE_FILE;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
 use crate::diagnostics::source::Source;
-use crate::model::Kind;
+use crate::model::{Kind, Milestone};
 
 /// An `exercise.toml` that has no problems of its own.
 pub(super) struct Parsed {

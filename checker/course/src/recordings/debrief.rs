@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::diagnostics::problem::{Code, Problem};
 use crate::diagnostics::source::{Source, TEXT_LIMIT};
-use crate::manifest::debrief::{Costs, Experiments};
+use crate::experiments::{Costs, Experiments};
 use crate::model::Exercise;
 
 /// The name of the file, in the exercise's folder.

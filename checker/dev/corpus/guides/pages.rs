@@ -73,7 +73,7 @@ fn rules_in(paragraph: &str) -> Vec<BoldText> {
     let paragraph = Vec::from_iter(paragraph.split_whitespace()).join(" ");
     let parts = Vec::from_iter(paragraph.split("**").skip(1));
     let mut rules = Vec::new();
-    for pair in parts.chunks_exact(2) {
+    for pair in parts.as_chunks::<2>().0 {
         let comment = pair[1].strip_prefix("<!-- asserted: ");
         let names = comment.map(|rest| rest.split_once(" -->").unwrap().0.split(", "));
         rules.push(BoldText {

@@ -1,8 +1,9 @@
 //! All that the grading of an exercise has found.
 
+use course::exit::Exit;
 use formats::cost_note::CostNote;
 
-use super::outcome::ScenarioResult;
+use super::outcome::{Kind, Outcome, ScenarioResult};
 use super::scenario::ScenarioRun;
 use crate::interface::CompileErrors;
 
@@ -107,5 +108,25 @@ impl CostNotes {
             .iter()
             .map(|(_, note)| note.clone())
             .reduce(CostNote::merge)
+    }
+}
+
+/// The exit code for this result. A fault in the course comes first, because then no verdict can be trusted. A failure that
+/// the learner can fix comes before a missing verdict, which might not happen again.
+pub fn exit(graded: &Graded) -> Exit {
+    let results = match graded {
+        Graded::DoesNotCompile(_) => return Exit::DoesNotCompile,
+        Graded::Ran { results, .. } => results,
+    };
+    let any =
+        |predicate: fn(&Outcome) -> bool| results.iter().any(|result| predicate(&result.outcome));
+    if any(|outcome| outcome.kind() == Kind::CourseFault) {
+        Exit::CourseBroken
+    } else if any(|outcome| !matches!(outcome, Outcome::Passed | Outcome::NoVerdict { .. })) {
+        Exit::Broken
+    } else if any(|outcome| matches!(outcome, Outcome::NoVerdict { .. })) {
+        Exit::NoVerdict
+    } else {
+        Exit::AllPassed
     }
 }

@@ -175,7 +175,7 @@ impl FailureSignature {
                     .is_some_and(|hint| HintTopics::of(hint).fit(&self.faults))
         };
         let specific = self.hint_by_likeness(known, test);
-        let general = Some(test).filter(|_| !self.belongs_elsewhere(known, test));
+        let general = (!self.belongs_elsewhere(known, test)).then_some(test);
         specific.into_iter().chain(general).find(makes_sense)
     }
 

@@ -59,7 +59,7 @@ pub use build::{
 };
 pub use connections::uses_connections;
 pub use event::{Event, Reached};
-pub use graded::{CostNotes, Graded};
+pub use graded::{CostNotes, Graded, exit};
 pub use hint_topics::HintTopics;
 pub use launch::{Confine, Launch};
 pub use mistakes::give_hints;
@@ -71,7 +71,7 @@ pub use reuse::forget_results;
 pub use sample::sample;
 pub use scan::Scan;
 pub use scenario::ScenarioRun;
-pub use score::{earned, exit, is_regression, points};
+pub use score::{earned, is_regression, points};
 pub use secret::fresh_secret;
 pub use steps::{Step, Steps};
 pub use symptom::by_symptom;

@@ -283,9 +283,7 @@ impl Inquiry<'_> {
     fn replay_saved(&mut self, plan: &Plan) -> Verdict {
         match plan_flaws::unknown_id(self.experiment, plan) {
             // Setting up a run and telling its story both look nodes up by their ids.
-            Some(flaw) => {
-                catch(|| self.replay(plan, false)).unwrap_or_else(|_| Verdict::UnfitPlan(flaw))
-            }
+            Some(flaw) => catch(|| self.replay(plan, false)).unwrap_or(Verdict::UnfitPlan(flaw)),
             None => self.replay(plan, false),
         }
     }

@@ -74,7 +74,7 @@ pub fn run_all(course: &Course, args: &RunArgs, color: Color, out: &mut dyn Writ
         .map(|(exercise, result)| Report::new(course, exercise, result, Next::Done));
     let reports: Vec<Report> = reports.collect();
     // As within one exercise, a failure that the reader can fix comes before a missing verdict.
-    let exits = all.iter().map(|(_, result)| grading::exit(&result));
+    let exits = all.iter().map(|(_, result)| grading::exit(result));
     let exit = exits.max_by_key(|exit| (is_failure(*exit) || *exit == Exit::CourseBroken, *exit));
     let exit = exit.unwrap_or(Exit::AllPassed);
     let text = match args.format {

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use course::error::{Error, Result};
+use course::experiments::Costs;
 use course::inlined::Inlined;
-use course::manifest::debrief::Costs;
 use course::model::Exercise;
 use course::rust_source::markers;
 use runner::stub::without_api_path;

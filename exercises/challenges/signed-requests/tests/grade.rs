@@ -266,7 +266,7 @@ fn reboot_and_replay(sim: &mut Simulation<Machine>) {
     sim.recover();
     let paid = sim.calls().filter(|(.., it)| *it == Some(&Accepted));
     let paid = Vec::from_iter(paid.map(|(_, request, _)| *request));
-    for batch in paid.chunks_exact(50) {
+    for batch in paid.as_chunks::<50>().0 {
         sim.reboot(BANK);
         sim.request(ATTACKER, batch[0]);
         sim.run_for(ms(10));

@@ -43,8 +43,7 @@ pub fn html(lines: &[Line], about: &About, unassigned: Unassigned<'_>) -> String
         let work =
             class.students[class.place(student)?].works[about.exercise(exercise)?.0].as_ref()?;
         let origin = work.line.origin.as_ref()?;
-        Some((&origin.paths, &origin.uploader))
-            .filter(|_| origin.shared || origin.uploader.is_some())
+        (origin.shared || origin.uploader.is_some()).then_some((&origin.paths, &origin.uploader))
     };
     pairs.retain(|pair| {
         let first = hand_in(&pair.first, &pair.exercise);

@@ -148,7 +148,7 @@ const IN_VERDICTS: &[Harmless] = &[
     },
     Harmless {
         user: "authoring/src/verify/options.rs",
-        used: &["course/src/book/uses.rs"],
+        used: &["course/src/book/directive.rs", "course/src/book/uses.rs"],
     },
     // Verdicts need only `PAGES` and `patches` from these two files.
     Harmless {

@@ -140,7 +140,7 @@ impl Seen {
     ) -> Ending {
         let run = Run::Detour { detour: number };
         let watch = Watch {
-            sightings: Some(since).filter(|_| trail.depth < DEEPEST),
+            sightings: (trail.depth < DEEPEST).then_some(since),
             ..Watch::default()
         };
         inquiry.effort.detours += 1;
