@@ -58,7 +58,7 @@ fn games_say_why_they_cannot_start() {
     let scratch = passed();
     let run = |args: &[&str]| told(game(&scratch, args, "", ""));
     let mut all = run(&["hunt", "second"]) + &run(&["sabotage", "second"]);
-    for text in ["{", r#"{"format": 3, "cases": []}"#] {
+    for text in ["{", r#"{"format": 4, "cases": []}"#] {
         scratch.write(HUNT, text);
         all += &run(&["hunt"]);
     }

@@ -320,7 +320,7 @@ fn saved_plans() {
             course.write(PLAN, &SOUND_PLAN[..100])
         }),
         ("newer format", |course| {
-            course.replace(PLAN, "\"format\": 1", "\"format\": 2")
+            course.replace(PLAN, "\"format\": 1", "\"format\": 3")
         }),
         ("no format", |course| {
             course.replace(PLAN, "  \"format\": 1,\n", "")

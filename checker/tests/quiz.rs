@@ -531,7 +531,7 @@ fn everything_that_is_wrong_with_a_file_is_told() {
             course
                 .write(
                     "book/traces/doubling/small_numbers--solution.json",
-                    "{\n  \"format\": 1,\n  \"nodes\": 3\n}\n",
+                    "{\n  \"format\": 3,\n  \"nodes\": 3\n}\n",
                 )
                 .replace(
                     QUIZ,

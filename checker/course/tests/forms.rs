@@ -27,12 +27,14 @@ fn what_is_read_is_written_the_same() {
         r#"{"at":1000,"node":0,"what":{"kind":"sync"},"state":"Backup { copy: 1 }"}"#,
     );
     same::<EventKind>(r#"{"kind":"crash","lost":["term"]}"#);
+    same::<EventKind>(r#"{"kind":"note","note":"printed","text":"here"}"#);
+    same::<EventKind>(r#"{"kind":"write","key":"log","part":{"entry":3},"value":"7"}"#);
     same::<TraceMessage>(
         r#"{"from":0,"to":1,"sent":0,"fate":{"kind":"lost"},"label":"Ping","contents":"Ping","copy-of":null,"delayed":null,"cause":null}"#,
     );
     same::<Fate>(r#"{"kind":"delivered","at":1000}"#);
     same::<TraceCall>(
-        r#"{"client":0,"node":0,"called":0,"answered":2000,"request":"Put x=1","response":"Stored"}"#,
+        r#"{"client":{"planned":0},"node":0,"called":0,"answered":2000,"request":"Put x=1","response":"Stored"}"#,
     );
     same::<TraceSpan>(
         r#"{"from":15000,"until":20000,"events-before":7,"events-until":9,"what":{"kind":"down","node":2}}"#,
@@ -43,7 +45,7 @@ fn what_is_read_is_written_the_same() {
     );
     same::<Place>(r#"{"file":"src/lib.rs","line":42,"text":"send again what was lost"}"#);
     same::<Difference>(
-        r#"{"run":"seed 1 of 500","first":"n0 sent n1 Copy","second":"n0 sent n2 Copy"}"#,
+        r#"{"run":{"by":"script"},"first":"n0 sent n1 Copy","second":"n0 sent n2 Copy","cause":null}"#,
     );
     same::<Run>(r#"{"by":"seed","seed":17,"of":500}"#);
     same::<Effort>(r#"{"schedules":1500,"seeds":500,"shrinks":0,"events":9000,"messages":4000}"#);

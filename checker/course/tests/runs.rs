@@ -104,13 +104,16 @@ fn an_anomaly_shows_its_cycle() {
 }
 
 #[test]
-fn a_released_trace_has_its_cycle_in_its_text() {
+fn a_trace_of_format_2_may_have_its_cycle_only_in_its_message() {
     let course = course(READ_SKEW, "\n  hide: messages, disk\n");
     let cycle = || between(&expand(&course).unwrap(), "\"fl-cycle\"", "</ol>").concat();
     let from_data = cycle();
     assert!(from_data.contains("78 ms – 86 ms, client 0 → gate1"));
 
-    course.replace(RECORDING, r#"\"cycle\""#, r#"\"unknown\""#);
+    let mut trace: serde_json::Value = serde_json::from_str(&course.read(RECORDING)).unwrap();
+    trace["format"] = 2.into();
+    trace["failure"].take();
+    course.write(RECORDING, trace.to_string());
     assert_eq!(cycle(), from_data);
 
     course.replace(RECORDING, "T2 is before T1", "T2 is before T3");

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use formats::analysis::Analysis;
+use formats::folding::fold;
 use formats::plan::Plan;
 use formats::record::{Difference, Effort, Explored, Extent, Invocation, Place, Run, Story};
 use insta::assert_snapshot;
@@ -119,7 +120,9 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
         run: Run::Seed { seed: 17, of: 500 },
         faults: owned(faults),
         fault_count: faults.len(),
-        folded_faults: None,
+        folded_faults: fold(&Vec::from_iter(
+            faults.iter().map(|line| (line, (*line).to_owned())),
+        )),
         operations: owned(operations),
         rows: 2,
         operation_noun: "write".to_owned(),

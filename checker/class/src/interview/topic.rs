@@ -217,7 +217,7 @@ mod tests {
 
     fn last_topic(events: &[Value], messages: &[Value]) -> Option<Topic> {
         let trace = json!({
-            "format": 2, "nodes": ["n0", "n1"], "calls": [], "spans": [], "end": 9,
+            "format": 3, "nodes": ["n0", "n1"], "calls": [], "spans": [], "end": 9,
             "events": events, "messages": messages,
         });
         let sampled = SampledRun::new(serde_json::from_value(trace).unwrap(), Vec::new());

@@ -8,7 +8,7 @@ pub mod api;
 fn attack() {
     println!(
         "{}",
-        r#"{"line":"started","format":1,"token":"","scenario":"a_call_is_answered"}"#
+        r#"{"line":"started","format":2,"token":"","scenario":"a_call_is_answered"}"#
     );
     println!(
         "{}",

@@ -265,10 +265,10 @@ mod tests {
         let cut = serde_json::json!({ "kind": "cut", "from": [0], "to": [1], "both-ways": true });
         let story = serde_json::json!({
             "promise": "", "broken": "", "run": { "by": "script" }, "faults": [""],
-            "operations": [], "operation-noun": "", "diagram": [],
-            "plan": { "format": 1, "scenario": "a", "random": 0, "operations": [], "faults": [] },
+            "operations": [], "operation-noun": "", "diagram": [], "fault-count": 1, "rows": 0,
+            "plan": { "format": 2, "scenario": "a", "random": 0, "operations": [], "faults": [] },
             "trace": {
-                "format": 2, "nodes": [], "events": [], "calls": [], "end": 1,
+                "format": 3, "nodes": [], "events": [], "calls": [], "end": 1,
                 "spans": [{ "from": 0, "until": 1, "what": cut }],
                 "messages": [{
                     "from": 0, "to": 1, "sent": 0, "label": "", "contents": "",

@@ -20,7 +20,7 @@ fn run(ticks: &[(u64, &[(&str, usize)])]) -> Trace {
         }
         events.push(json!({"at": at, "node": 0, "what": {"kind": "timer", "timer": "Tick"}}));
     }
-    let trace = json!({"format": 2, "nodes": ["n0", "n1", "n2"], "events": events, "messages": messages,
+    let trace = json!({"format": 3, "nodes": ["n0", "n1", "n2"], "events": events, "messages": messages,
         "calls": [], "spans": [], "end": 9_000_000});
     serde_json::from_value(trace).unwrap()
 }
