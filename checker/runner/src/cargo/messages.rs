@@ -201,7 +201,9 @@ impl Output {
 pub(crate) fn compiler_errors(stderr: &str) -> Option<String> {
     let mut errors: Vec<String> = Vec::new();
     for line in stderr.lines() {
-        if line.starts_with(r#"{"$message_type":"artifact""#) {
+        // The compiler also tells cargo about its files and about unused dependencies.
+        let kind = line.strip_prefix(r#"{"$message_type":"#);
+        if kind.is_some_and(|kind| !kind.starts_with(r#""diagnostic""#)) {
             continue;
         }
         let message: Message = serde_json::from_str(line).ok()?;
