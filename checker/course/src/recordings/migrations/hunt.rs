@@ -59,9 +59,9 @@ fn are_inputs(steps: &[String], case: &Object) -> bool {
 
 /// A node can be called `client`, so the first word does not tell a call from a fault.
 fn is_call(step: &str) -> bool {
-    let words = Vec::from_iter(step.splitn(4, ' '));
-    matches!(
-        words[..],
-        ["a", "client", "sends", _] | ["client", _, "sends", _] | ["and", _, "other", _]
-    )
+    match Vec::from_iter(step.splitn(3, ' '))[..] {
+        ["a", "client", _] => true,
+        ["client" | "and", number, _] => number.parse::<u64>().is_ok(),
+        _ => false,
+    }
 }
