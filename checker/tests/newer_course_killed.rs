@@ -78,7 +78,7 @@ fn cargo_checker_finishes_an_update_even_if_the_checker_does_not_compile() {
     let world = World::new();
     let reader = world.clone("reader");
     world.release();
-    assert!(kill_before(2, &reader, &[]));
+    assert!(kill_before(2, &reader, &["--from", "origin"]));
     let cargo = |arguments: &[&str]| told(&mut reader.command(env!("CARGO"), arguments));
     assert_has(&cargo(&["build", "-p", "checker"]).1, "could not compile");
     assert_has(
