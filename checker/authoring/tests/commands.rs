@@ -497,15 +497,14 @@ fn a_save_is_verified_again() {
     running.wait().unwrap();
 }
 
-/// A hunt of a function, as the first releases stored it.
+/// A hunt as the first releases stored it: with one list of steps, and without reasons.
 fn in_format_1(hunt: &str) -> String {
     let mut hunt: Value = serde_json::from_str(hunt).unwrap();
     for case in hunt["cases"].as_array_mut().unwrap() {
         let case = case.as_object_mut().unwrap();
-        let steps = case.remove("operations").unwrap();
-        case.remove("faults");
-        case.insert("steps".to_owned(), steps);
-        case["picture"] = serde_json::json!({ "text": case["picture"]["table"] });
+        let lists = ["faults", "operations"].map(|list| case.remove(list).unwrap());
+        let steps = lists.iter().flat_map(|list| list.as_array().unwrap());
+        case.insert("steps".to_owned(), steps.cloned().collect());
     }
     serde_json::json!({ "format": 1, "cases": hunt["cases"] }).to_string()
 }
