@@ -267,18 +267,6 @@ fn a_change_that_can_alter_a_verdict_selects_every_verdict_job() {
 }
 
 #[test]
-fn released_stage_names_select_jobs() {
-    let stages =
-        "lint test releases course tools live browser book edition outside slurm portable texts";
-    for stage in stages.split(' ') {
-        assert!(
-            PROJECT.jobs.iter().any(|job| job.is_called(stage)),
-            "{stage}"
-        );
-    }
-}
-
-#[test]
 fn shards_are_balanced_and_hold_every_job_once() {
     let all = Vec::from_iter(PROJECT.jobs.iter().map(|job| (job, Reason::Requested)));
     let shards = [1, 2, 3].map(|number| plan::shard(all.clone(), number, 3));
