@@ -394,8 +394,8 @@ fn a_library_of_the_course_that_cargo_has_built_is_reused() {
     assert_eq!(grade(&course, &[]), RIGHT);
 
     // `cargo xtask share-build` copies libraries without their dep-info files.
-    for file in fs::read_dir(course.root().join("target/debug/deps")).unwrap() {
-        let path = file.unwrap().path();
+    for file in walkdir::WalkDir::new(course.root().join("target/debug/build")) {
+        let path = file.unwrap().into_path();
         if path.extension() == Some("d".as_ref()) {
             fs::remove_file(path).unwrap();
         }
