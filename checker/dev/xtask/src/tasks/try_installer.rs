@@ -137,7 +137,12 @@ pub fn run(checkout: &Shell, share_build: bool) -> Result<()> {
     expect(2, "is older than yours", update())?;
 
     let calls = shell.read_file("../no-git/git-was-run").unwrap_or_default();
-    ensure!(calls.is_empty(), "the reader needed git: {calls}");
+    // Cargo offers to tidy its own clone after a fetch, and goes on if there is no git.
+    let is_optional = |call: &str| call == "gc --auto";
+    ensure!(
+        calls.lines().all(is_optional),
+        "the reader needed git: {calls}"
+    );
     println!("-- all is well");
     Ok(())
 }
