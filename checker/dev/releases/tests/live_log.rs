@@ -2,8 +2,8 @@
 #![cfg(unix)]
 
 // The module is private, and including it saves building the whole runtime.
-#[allow(dead_code)]
-#[path = "../../../runtime/src/log.rs"]
+#[allow(dead_code, unused_imports)]
+#[path = "../../../runtime/src/log/mod.rs"]
 mod log;
 
 use std::fs;
@@ -18,7 +18,7 @@ fn every_sync_of_a_released_node_is_recovered() {
     let state = log::read(&fixture("ede3515", "node.disk"))
         .unwrap()
         .unwrap();
-    assert_eq!((state.revision, state.was_torn), (172, false));
+    assert_eq!((state.revision, state.dropped), (172, None));
     let store = json!({ "revision": 143, "values": { "x": "211", "y": "210", "z": "213" } });
     let values = json!({
         "log": [{ "action": { "Command": { "Put": ["x", "214"] } }, "term": 8 }],
@@ -44,7 +44,7 @@ fn the_log_of_every_release_keeps_its_values_when_a_node_takes_it_over() {
         .unwrap();
 
         let reopened = log::read(&path).unwrap().unwrap();
-        assert_eq!((reopened.reserved.calls, reopened.was_torn), (7, false));
+        assert_eq!((reopened.reserved.calls, reopened.dropped), (7, None));
         assert_eq!(
             values_of(&reopened),
             as_the_release_read_it(&released),
@@ -63,7 +63,7 @@ fn as_the_release_read_it(file: &Path) -> Value {
     let text = fs::read_to_string(file).unwrap();
     let mut records = text
         .lines()
-        .filter_map(|line| Some(line.split_once(' ')?.1));
+        .filter_map(|line| Some(&line[line.find(['{', '['])?..]));
     let mut first: Value = serde_json::from_str(records.next().unwrap()).unwrap();
 
     let mut values = serde_json::from_value(first["values"].take()).unwrap();

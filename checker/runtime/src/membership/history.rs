@@ -110,7 +110,7 @@ impl History {
     }
 
     pub fn write(&self, path: &Path) -> io::Result<()> {
-        log::replace_file(path, &log::encode(serde_json::to_string(self)?)).map(drop)
+        log::replace_file(path, &log::record::encode(serde_json::to_string(self)?)).map(drop)
     }
 
     pub fn add_start(&mut self, process: u64, revision: u64) {

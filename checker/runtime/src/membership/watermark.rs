@@ -71,7 +71,7 @@ impl Watermark {
 
     /// The padding keeps the file's size constant, because a crash can lose a change of size.
     fn sector(&self) -> io::Result<Vec<u8>> {
-        let mut record = log::encode(serde_json::to_string(self)?);
+        let mut record = log::record::encode(serde_json::to_string(self)?);
         record.resize(SECTOR.max(record.len()), 0);
         Ok(record)
     }

@@ -97,8 +97,11 @@ impl<'a> Operator<'a> {
         });
         if let Some(warning) = warning {
             self.announce(&format!("warning: {warning}"));
-        } else if state.was_torn {
-            self.announce("dropped a torn record at the end of its disk");
+        } else if let Some(tail) = state.dropped {
+            self.announce(&format!(
+                "dropped a torn record or garbage at the end of its disk: {} bytes, from line {} on",
+                tail.bytes, tail.line
+            ));
         }
     }
 

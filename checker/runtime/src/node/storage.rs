@@ -141,8 +141,12 @@ pub fn read(setup: &Setup) -> Result<Contents, Stop> {
     if setup.keeps_data {
         return Contents::read(&setup.folder, setup.id, setup.remedy);
     }
-    let state = log::read(&control::file(&setup.folder, setup.id, "disk"))
-        .map_err(|error| disk_failed(setup, error))?;
+    let failed = |error| disk_failed(setup, error);
+    let state = log::read(&control::file(&setup.folder, setup.id, "disk")).map_err(failed)?;
+    // These files never meet a power failure, so they need no watermark.
+    if let Some(state) = &state {
+        state.check_tail_is_cut_short().map_err(failed)?;
+    }
     let mut contents = Contents {
         state,
         ..Contents::default()
