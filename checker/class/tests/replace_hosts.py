@@ -43,7 +43,7 @@ def lose(host: Host) -> None:
 
 def start_replacement(host: Host) -> None:
     host.create_machine()
-    host.flags = ["--replace"]
+    host.init("--replace")
     host.start()
 
 

@@ -49,7 +49,6 @@ class Host:
         self.output = ROOT / f"{self.name}.txt"
         self.inside = f"ip netns exec {self.name}"
         self.acknowledged: dict[str, str] = {}
-        self.flags: list[str] = []
         self.process: subprocess.Popen[bytes]
 
         self.disk.mkdir()
@@ -64,15 +63,20 @@ class Host:
         run(f"{self.inside} nft add table ip faults")
         run(f"{self.inside} nft add chain ip faults input {{ type filter hook input priority 0 ; }}")
 
-    def launch(self, secret: str | None) -> None:
-        options = f"node --id {self.index} --peers {','.join(PEERS)} --data {self.disk}/data".split()
-        options += self.flags
+    def command(self, name: str, secret: str | None) -> list[str]:
+        options = f"--id {self.index} --peers {','.join(PEERS)} --data {self.disk}/data".split()
         if secret is not None:
             file = ROOT / f"{self.name}.secret"
             file.write_text(secret + "\n")
             options += ["--secret-file", str(file)]
+        return [*self.inside.split(), sys.argv[1], name, *options]
+
+    def init(self, *flags: str) -> None:
+        subprocess.run([*self.command("init", SECRET), *flags], check=True)
+
+    def launch(self, secret: str | None) -> None:
         with self.output.open("w") as output:
-            self.process = subprocess.Popen([*self.inside.split(), sys.argv[1], *options], stderr=output)
+            self.process = subprocess.Popen(self.command("node", secret), stderr=output)
 
     def start(self, secret: str = SECRET) -> None:
         self.launch(secret)
@@ -121,6 +125,8 @@ def create_hosts() -> list[Host]:
     hosts = [Host(index) for index in range(3)]
     publish_names(hosts)
     run(f"mount --bind {ROOT}/names /etc/hosts")
+    for host in hosts:
+        host.init()
     return hosts
 
 
@@ -151,7 +157,7 @@ def start_and_check_secrets(first: Host, second: Host, third: Host) -> None:
     # These two would be a majority.
     other_secret = secrets.token_hex(16)
     first.start(other_secret)
-    expect_error("TIMEOUT", first.client(other_secret), "SET", "x", "1")
+    expect_error("has not started", first.client(other_secret), "SET", "x", "1")
     first.expect("the secrets differ")
     assert not third.acknowledged
     first.stop()

@@ -1,5 +1,5 @@
 //! `--data`: a folder with a data folder for each node. The supervisor locks them all, so that even
-//! the folder of a killed node stays in use. Only a replacement creates and locks its own, as it
+//! the folder of a killed node stays in use. Only a replacement locks its own, as it
 //! would on a machine of its own.
 
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use std::{fs, io};
 
 use runtime::clock::Clock;
 use runtime::control::Stop;
-use runtime::data_folder::{Claim, DataFolder, check_contents, unusable};
+use runtime::data_folder::{Claim, DataFolder, Purpose, check_contents, unusable};
 use runtime::{Members, Remedy, node_ids};
 use simulator::NodeId;
 
@@ -22,6 +22,8 @@ pub struct KeptData {
     /// It continues from the last run.
     pub clock: Clock,
     claims: BTreeMap<NodeId, Claim>,
+    members: Members,
+    remedy: Remedy,
 }
 
 impl KeptData {
@@ -34,7 +36,7 @@ impl KeptData {
         let checked = nodes.iter().map(check).collect::<Result<Vec<_>, _>>()?;
         let has_data = checked.iter().any(DataFolder::has_data);
         let missing = checked.iter().filter(|folder| folder.is_new()).count();
-        // The peers will keep that node out until it is replaced.
+        // That node does not start until it is replaced.
         let is_one_lost = has_data && missing == 1 && remedy.allows_replacement();
         if !has_data {
             check_contents(folder, &Vec::from_iter(nodes.iter().map(NodeId::to_string)))?;
@@ -49,11 +51,15 @@ impl KeptData {
         }
 
         let mut claims = BTreeMap::new();
-        for (node, folder) in nodes.into_iter().zip(checked) {
+        for (node, mut folder) in nodes.into_iter().zip(checked) {
             let is_lost = is_one_lost && folder.is_new();
-            if !is_lost && folder.incarnation() == 0 {
-                claims.insert(node, folder.claim()?.0);
+            if is_lost || folder.is_replacement() {
+                continue;
             }
+            if !folder.is_prepared {
+                folder.prepare(Purpose::NewCluster)?;
+            }
+            claims.insert(node, folder.claim().0);
         }
         runtime::system::release_free_memory();
 
@@ -66,6 +72,8 @@ impl KeptData {
                 reserved.unwrap_or_default(),
             ),
             claims,
+            members: members.clone(),
+            remedy,
         })
     }
 
@@ -75,6 +83,12 @@ impl KeptData {
 
     pub fn has_claimed(&self, node: NodeId) -> bool {
         self.claims.contains_key(&node)
+    }
+
+    /// Gives a node whose folder has been set aside that of a replacement.
+    pub fn prepare_replacement(&self, node: NodeId) -> Result<(), Stop> {
+        DataFolder::check(&self.of(node), node, &self.members, self.remedy)?
+            .prepare(Purpose::Replacement)
     }
 
     /// Makes room for a replacement. The folder is kept, in case the key was pressed by mistake.

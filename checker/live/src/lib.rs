@@ -30,7 +30,7 @@ use job::Job;
 pub use ports::Ports;
 pub use runtime::{
     BeforeSending, Calls, Contract, Dialog, Kill, Next, Objection, Reply, Then, Value, all_equal,
-    is_before, number, resp,
+    encoded_length, is_before, number, resp,
 };
 use runtime::{control, node, node_ids};
 

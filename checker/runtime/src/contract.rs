@@ -35,6 +35,8 @@ pub trait Contract: 'static {
     const EXAMPLES: &[&str];
     /// One example of each command that there is, including rare ones. Cluster clients send no others. Default: the examples.
     const COMMANDS: &[&str] = Self::EXAMPLES;
+    /// The names of further commands that change nothing, besides the example that reads. Default: none.
+    const READS: &[&str] = &[];
     /// What [`Contract::judge`] and [`Contract::converged`] check.
     const PROMISE: &str;
     /// The [size](Contract::size) from which the reader is warned that the nodes slow down. Default: there is no warning.
@@ -228,9 +230,14 @@ pub(crate) fn strs(words: &[String]) -> Vec<&str> {
     words.iter().map(String::as_str).collect()
 }
 
-/// Whether a command has the same name as the example that reads.
+/// The names of the commands that change nothing.
+pub(crate) fn read_names<C: Contract>() -> impl Iterator<Item = &'static str> {
+    let example = C::EXAMPLES[1].split(' ').take(1);
+    example.chain(C::READS.iter().copied())
+}
+
 pub(crate) fn is_read<C: Contract>(words: &[String]) -> bool {
-    C::EXAMPLES[1].split(' ').next() == words.first().map(String::as_str)
+    read_names::<C>().any(|name| words.first().is_some_and(|first| first == name))
 }
 
 /// The request that a dialog has sent as this command, if it is one.

@@ -27,6 +27,11 @@ pub trait Dialog<Q, R>: Send {
     /// Notes that a command has ended without the dialog: it was not text, or its request got no response. `name` is its first
     /// word, or `None` if it was empty or too large to read.
     fn on_failure(&mut self, name: Option<&str>);
+
+    /// About how many bytes it keeps between two commands. They count toward the memory of clients. Default: none.
+    fn memory(&self) -> usize {
+        0
+    }
 }
 
 /// The next step of a [`Dialog`].
@@ -62,6 +67,10 @@ impl<Q: Serialize, R: DeserializeOwned> Dialog<String, String> for AsJson<Q, R> 
 
     fn on_failure(&mut self, name: Option<&str>) {
         self.0.on_failure(name);
+    }
+
+    fn memory(&self) -> usize {
+        self.0.memory()
     }
 }
 

@@ -10,8 +10,8 @@ pub const FEWEST_NODES_TO_REPLACE: usize = 3;
 pub enum Remedy {
     /// The cluster cannot replace a node.
     Restore,
-    /// The node runs by itself, and `--replace` works.
-    ReplaceByFlag,
+    /// The node runs by itself, and `init --replace` works.
+    ReplaceByInit,
     /// The node runs under a dashboard, which can replace it.
     ReplaceByKey,
 }
@@ -30,9 +30,9 @@ impl Remedy {
                  To restore a backup or start a new cluster, stop all nodes, and replace all\n\
                  their folders."
             }
-            Remedy::ReplaceByFlag => {
-                "If its data is lost, start it on an empty folder with `--replace`. It then\n\
-                 rebuilds from the other nodes."
+            Remedy::ReplaceByInit => {
+                "If its data is lost, run `init --replace` on an empty folder, and start the\n\
+                 node there. It then rebuilds from the other nodes."
             }
             Remedy::ReplaceByKey => {
                 "If its data is lost, move what is left of its folder aside. Then select the\n\

@@ -4,10 +4,6 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
-use simulator::NodeId;
-
-use crate::members::Members;
-
 /// An answer to a Redis client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
@@ -118,20 +114,9 @@ impl Client {
         Client(BufReader::new(stream))
     }
 
-    /// Connects to a node, and presents the cluster's secret.
-    pub(crate) fn to_member(
-        members: &Members,
-        node: NodeId,
-        patience: Duration,
-    ) -> io::Result<Client> {
-        let stream = members.addresses[node.index()].connect(patience)?;
-        let mut client = Client::over(stream);
-        if let Some(secret) = &members.secret
-            && client.exchange(&["AUTH".to_owned(), secret.clone()], patience)? != Reply::Ok
-        {
-            return Err(io::ErrorKind::PermissionDenied.into());
-        }
-        Ok(client)
+    /// The socket, once every reply has been read.
+    pub(crate) fn into_stream(self) -> TcpStream {
+        self.0.into_inner()
     }
 
     /// Sends a command, and returns the string that it is answered with, or else the answer as it is, such as `+OK`.
@@ -140,8 +125,8 @@ impl Client {
     /// If there is no answer. The connection is useless after that.
     pub fn ask(&mut self, words: &[&str]) -> io::Result<String> {
         self.0.get_mut().write_all(&encode(words))?;
-        match self.line()? {
-            line if line.starts_with('$') && line != "$-1" => self.line(),
+        match read_line(&mut self.0)? {
+            line if line.starts_with('$') && line != "$-1" => read_line(&mut self.0),
             line => Ok(line),
         }
     }
@@ -165,45 +150,50 @@ impl Client {
             .and_then(|()| stream.peek(&mut [0]));
     }
 
-    /// Sends a command to a node, and waits this long for its answer.
-    pub(crate) fn exchange(&mut self, words: &[String], patience: Duration) -> io::Result<Reply> {
+    /// Sends a command to a node, and waits this long for an answer of at most `longest` bytes.
+    pub(crate) fn exchange(
+        &mut self,
+        words: &[impl AsRef<str>],
+        patience: Duration,
+        longest: u64,
+    ) -> io::Result<Reply> {
         let stream = self.0.get_mut();
         stream.set_write_timeout(Some(patience))?;
         stream.set_read_timeout(Some(patience))?;
         stream.write_all(&encode(words))?;
-        self.reply()
+        read_reply(&mut self.0.by_ref().take(longest))
     }
+}
 
-    fn reply(&mut self) -> io::Result<Reply> {
-        let line = self.line()?;
-        let number = |digits: &str| digits.parse::<u64>().map_err(io::Error::other);
-        Ok(match line.split_at_checked(1) {
-            Some(("+", _)) => Reply::Ok,
-            Some(("-", text)) => Reply::error(text),
-            Some((":", digits)) => Reply::Integer(number(digits)?),
-            Some(("$", "-1")) => Reply::Text(None),
-            Some(("$", digits)) => {
-                let text = io::read_to_string(self.0.by_ref().take(number(digits)?))?;
-                self.line()?;
-                Reply::Text(Some(text))
-            }
-            Some(("*", digits)) => {
-                let items = (0..number(digits)?).map(|_| match self.reply()? {
-                    Reply::Text(Some(text)) => Ok(text),
-                    _ => Err(io::ErrorKind::InvalidData.into()),
-                });
-                Reply::List(items.collect::<io::Result<_>>()?)
-            }
-            _ => return Err(io::ErrorKind::InvalidData.into()),
-        })
-    }
+fn read_reply(from: &mut impl BufRead) -> io::Result<Reply> {
+    let line = read_line(from)?;
+    let number = |digits: &str| digits.parse::<u64>().map_err(io::Error::other);
+    Ok(match line.split_at_checked(1) {
+        Some(("+", _)) => Reply::Ok,
+        Some(("-", text)) => Reply::error(text),
+        Some((":", digits)) => Reply::Integer(number(digits)?),
+        Some(("$", "-1")) => Reply::Text(None),
+        Some(("$", digits)) => {
+            let text = io::read_to_string(from.by_ref().take(number(digits)?))?;
+            read_line(from)?;
+            Reply::Text(Some(text))
+        }
+        Some(("*", digits)) => {
+            let items = (0..number(digits)?).map(|_| match read_reply(from)? {
+                Reply::Text(Some(text)) => Ok(text),
+                _ => Err(io::ErrorKind::InvalidData.into()),
+            });
+            Reply::List(items.collect::<io::Result<_>>()?)
+        }
+        _ => return Err(io::ErrorKind::InvalidData.into()),
+    })
+}
 
-    fn line(&mut self) -> io::Result<String> {
-        let mut line = String::new();
-        self.0.read_line(&mut line)?;
-        Ok(line
-            .strip_suffix("\r\n")
-            .ok_or(io::ErrorKind::UnexpectedEof)?
-            .to_owned())
-    }
+fn read_line(from: &mut impl BufRead) -> io::Result<String> {
+    let mut line = String::new();
+    from.read_line(&mut line)?;
+    Ok(line
+        .strip_suffix("\r\n")
+        .ok_or(io::ErrorKind::UnexpectedEof)?
+        .to_owned())
 }

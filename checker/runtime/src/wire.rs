@@ -17,6 +17,16 @@ pub fn encode<'a>(value: &impl Serialize, buffer: &'a mut Vec<u8>) -> Result<&'a
     Ok(text(buffer))
 }
 
+/// How many bytes a string takes in JSON, without its quotes. The limits on sizes count these.
+pub fn encoded_length(text: impl AsRef<[u8]>) -> usize {
+    let length = |byte: &u8| match byte {
+        b'"' | b'\\' | b'\n' | b'\r' | b'\t' | 0x08 | 0x0c => 2,
+        ..b' ' => 6,
+        _ => 1,
+    };
+    text.as_ref().iter().map(length).sum()
+}
+
 /// How deeply a value may be nested.
 #[derive(Clone, Copy, PartialEq)]
 enum Depth {
@@ -81,6 +91,14 @@ mod tests {
             decode::<T>(encode(&value, &mut vec![0]).unwrap()).unwrap(),
             value
         );
+    }
+
+    #[test]
+    fn the_length_of_every_character_is_that_of_its_json() {
+        for text in ('\0'..='ÿ').map(String::from) {
+            let json = serde_json::to_string(&text).unwrap();
+            assert_eq!(encoded_length(&text), json.len() - 2, "{json}");
+        }
     }
 
     #[test]

@@ -47,7 +47,10 @@ impl Contract for Live {
 
     fn size(contents: &Response) -> usize {
         match contents {
-            Response::List(list) => list.iter().map(|element| element.len() + UPKEEP).sum(),
+            Response::List(list) => list
+                .iter()
+                .map(|element| live::encoded_length(element) + UPKEEP)
+                .sum(),
             Response::Done => 0,
         }
     }

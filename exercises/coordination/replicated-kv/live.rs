@@ -36,6 +36,7 @@ impl Contract for Live {
         "GETDEL x",
         "EXISTS x",
     ];
+    const READS: &[&str] = &["EXISTS"];
     const PROMISE: &str = "the nodes answer like one store";
     // Up to here, a snapshot takes much less than an election timeout.
     const WARNING_SIZE: usize = 1 << 20;
@@ -120,7 +121,7 @@ impl Contract for Live {
         };
         let pairs = store.values.iter();
         pairs
-            .map(|(key, value)| key.len() + value.len() + UPKEEP)
+            .map(|(key, value)| live::encoded_length(key) + live::encoded_length(value) + UPKEEP)
             .sum()
     }
 
@@ -136,7 +137,7 @@ impl Contract for Live {
         store
             .values
             .get(key)
-            .is_none_or(|old| new.len() > old.len())
+            .is_none_or(|old| live::encoded_length(new) > live::encoded_length(old))
     }
 
     fn write(random: &mut Random, number: u64) -> String {

@@ -193,7 +193,9 @@ fn database(design: &str, folder: &Path) -> Server {
         Ports::take(None, 18_001).unwrap().first,
     );
     let nodes = [0, 1, 2].map(|id| {
-        let mut node = program::node(&file, id, port, &folder.join(id.to_string()));
+        let data = folder.join(id.to_string());
+        program::init(&file, id, &[port, port + 1, port + 2], &data, &[]);
+        let mut node = program::node(&file, id, port, &data);
         Owned(node.stderr(Stdio::null()).spawn().unwrap())
     });
     speaks_resp(nodes.into(), port)

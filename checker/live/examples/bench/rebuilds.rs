@@ -73,8 +73,10 @@ fn measure(program: &Path, keys: usize, bytes: usize) -> Rebuild {
     let ports = Ports::take(None, 18_001).unwrap();
     let (first, replaced) = (ports.first, ports.first + 2);
     let start = |id, data: &str, flags: &[&str]| {
-        let mut node = program::node(program, id, first, &folder.path().join(data));
-        Owned(node.args(flags).stderr(Stdio::null()).spawn().unwrap())
+        let data = folder.path().join(data);
+        program::init(program, id, &[first, first + 1, first + 2], &data, flags);
+        let mut node = program::node(program, id, first, &data);
+        Owned(node.stderr(Stdio::null()).spawn().unwrap())
     };
 
     let peers = [start(0, "0", &[]), start(1, "1", &[])];

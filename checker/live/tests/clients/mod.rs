@@ -1,4 +1,4 @@
-//! redis-py, ioredis and node-redis, with their default settings.
+//! redis-py 5, 7 and 8, ioredis and node-redis, with their default settings.
 
 mod bank;
 mod redis_rs;
@@ -22,14 +22,17 @@ struct Client {
 
 impl Client {
     fn start(installed: &Path, library: &str, kind: &str, ports: &[u16]) -> Client {
-        let (program, script) = match library {
-            "redis-py" => (installed.join("python/bin/python"), "client.py"),
-            _ => ("node".into(), "client.cjs"),
+        let (program, script) = if library.starts_with("redis-py") {
+            (installed.join("python/bin/python"), "client.py")
+        } else {
+            ("node".into(), "client.cjs")
         };
         let mut child = Command::new(program)
             .arg(root().join("checker/live/tests/clients").join(script))
             .args([library, kind])
             .args(ports.iter().map(u16::to_string))
+            // Only the earlier versions of redis-py have such a folder.
+            .env("PYTHONPATH", installed.join(library))
             .env("NODE_PATH", installed.join("node_modules"))
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -121,6 +124,12 @@ fn three_libraries_write_read_and_survive_a_kill_of_the_leader() {
             ("cluster", &ports),
         ] {
             clients.push(Client::start(&installed, library, kind, ports));
+        }
+    }
+    for library in ["redis-py-5", "redis-py-7"] {
+        assert!(installed.join(library).exists());
+        for (node, port) in ports.into_iter().enumerate() {
+            Client::start(&installed, library, &format!("n{node}"), &[port]).try_everything();
         }
     }
     clients.iter_mut().for_each(Client::try_everything);

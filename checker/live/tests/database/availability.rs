@@ -100,7 +100,10 @@ fn the_others_answer_without_one_node(run: &mut Run, milestone: u8) {
 
 fn use_every_request(milestone: u8, key: &str, port: u16, other: u16) {
     let ask = |port, lines: &str| settled(port, &lines.replace('#', key));
-    assert_eq!(ask(port, "SET #@ 1\nGET #@\nDEL #@"), ["+OK", "1", ":1"]);
+    assert_eq!(
+        ask(port, "SET #@ 1\nGET #@\nDELETE #@"),
+        ["+OK", "1", "+OK"]
+    );
     if milestone >= 5 {
         let token = &ask(port, "SESSIONSET # 2")[0];
         assert_eq!(ask(other, &format!("SESSIONGET # {token}"))[1], "2");

@@ -42,7 +42,11 @@ fn a_command_of_a_later_milestone_names_it_and_has_no_effect() {
             ("SESSIONSET @a 1", "-ERR milestone 5"),
             ("INCR @a", "-ERR milestone 6"),
             ("SET @a 1 NX, GET @a", "-ERR milestone 6, $-1"),
-            ("DEL @a @b", "-ERR milestone 7"),
+            ("DELETE @a @b", "-ERR milestone 7"),
+            (
+                "SET @a 1, DEL @a, GET @a",
+                "+OK, -ERR milestone 7 adds DEL, 1",
+            ),
             (
                 "MULTI, SET @a 1, SET @b 1, EXEC, GET @a",
                 "+OK, +QUEUED, -ERR milestone 7, -EXECABORT, $-1",
@@ -53,7 +57,11 @@ fn a_command_of_a_later_milestone_names_it_and_has_no_effect() {
             ),
             (
                 "SET @a 1, MULTI, DEL @a, EXEC, GET @a",
-                "+OK, +OK, +QUEUED, *1, :1, $-1",
+                "+OK, +OK, -ERR milestone 7 adds DEL, -EXECABORT, 1",
+            ),
+            (
+                "SET @a 1, MULTI, DELETE @a, EXEC, GET @a",
+                "+OK, +OK, +QUEUED, *1, +OK, $-1",
             ),
         ],
     );
@@ -204,6 +212,24 @@ fn updates_and_transactions_do_all_that_they_say_or_nothing() {
         assert!(ask(&["EXEC"]).starts_with("-EXECABORT"));
     }
     check(run.proxy, &[("EXISTS a b c", ":0")]);
+}
+
+#[test]
+fn of_three_clients_that_delete_a_key_at_most_one_counts_it() {
+    let run = Run::start(&mut solution(TRANSACTIONS));
+    for _ in 0..20 {
+        settled(run.port, "SET coupon unused");
+        let clients = [0, 1, 2].map(|node| {
+            let mut client = connect(run.port + node).unwrap();
+            std::thread::spawn(move || client.ask(&["DEL", "coupon"]).unwrap())
+        });
+
+        let mut replies = clients.map(|client| client.join().unwrap());
+        replies.sort();
+        if !replies.iter().any(|reply| is_transient(reply)) {
+            assert_eq!(replies, [":0", ":0", ":1"]);
+        }
+    }
 }
 
 #[test]

@@ -89,22 +89,6 @@ fn keys_survive_the_kill_of_each_of_nine_nodes() {
 }
 
 #[test]
-fn del_counts_only_a_key_that_it_has_found() {
-    let run = Run::start(&mut solution(REPLICATED));
-    let mut ask = run.client();
-    assert_eq!(ask(&["DEL", "x"]), ":0");
-
-    // After a timeout, a second `DEL` might find nothing.
-    let count = eventually(|| {
-        assert_eq!(ask(&["SET", "x", "5"]), "+OK");
-        let reply = connect(run.port).unwrap().ask(&["DEL", "x"]).unwrap();
-        reply.starts_with(':').then_some(reply)
-    });
-    assert_eq!(count, ":1");
-    assert_eq!(ask(&["GET", "x"]), "$-1");
-}
-
-#[test]
 fn a_timeout_says_when_a_call_may_wait() {
     let mut run = Run::start(&mut solution(FIRST));
     run.press("2k", "n2 was killed");

@@ -20,9 +20,10 @@ fn large_values_and_stores_survive_a_restart_and_cause_one_warning() {
     for (key, value) in &pairs {
         assert_eq!(ask(&["SET", key, value]), "+OK", "{key}");
     }
-    assert_eq!(
-        ask(&["SET", "0", &"v".repeat((4 << 20) + 1)]),
-        "-ERR the command is too large; a key or value can have at most 4 MiB"
+    let refusal = ask(&["SET", "0", &"v".repeat((1 << 20) + 1)]);
+    assert!(
+        refusal.contains("a key or value can have at most 1 MiB"),
+        "{refusal}"
     );
     run.press("0k1k2k", "n2 was killed");
     run.press("0r1r2r", "n2 is up");

@@ -9,7 +9,13 @@ use crate::{STORE, finish, solution};
 
 /// Whether an answer only says that the machine was busy. redis-py leaves out the first word.
 pub fn is_transient(answer: &str) -> bool {
-    let signs = ["no response in", "no node could", "are waiting", "UNKNOWN"];
+    let signs = [
+        "no response in",
+        "no node could",
+        "are waiting",
+        "has not started",
+        "UNKNOWN",
+    ];
     signs.iter().any(|sign| answer.contains(sign))
 }
 
@@ -78,12 +84,7 @@ fn commands_do_what_they_say_or_nothing() {
     assert!(piped.ends_with("errors: 0, replies: 2"), "{piped}");
     assert_eq!(settled(run.proxy, "GET piped\nGET after"), ["a b", "$-1"]);
 
-    // The relay's second copy of a write gets the answer to the first, and changes nothing.
-    let relayed = "FAULTLINE.RELAY 7 1 GETSET piped c";
-    let copies = [0, 1].map(|node| run.ask(node, relayed));
-    assert_eq!(copies, ["\"a b\""; 2]);
-
-    // Without `HELLO`, a follower redirects. Cluster clients are sent to the leader.
+    // A follower redirects a client that is not a library. Cluster clients are sent to the leader.
     eventually(|| {
         let leader = run.leader() as u16;
         let (port, follower) = (run.port + leader, run.port + (leader + 1) % 3);
@@ -92,6 +93,15 @@ fn commands_do_what_they_say_or_nothing() {
         (answers[0] == format!("-MOVED 0 127.0.0.1:{port}") && named == Some(&format!(":{port}")))
             .then_some(())
     });
+}
+
+#[test]
+fn a_library_without_hello_works_at_every_node() {
+    let run = Run::start(&mut solution(STORE));
+    for port in run.port..run.port + 3 {
+        let lines = format!("CLIENT SETINFO LIB-NAME redis-py\nSET x {port}\nGET x");
+        assert_eq!(settled(port, &lines), ["+OK", "+OK", &port.to_string()]);
+    }
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Three `node` processes, as an operator handles them.
+//! The `node` processes of a cluster, as an operator handles them.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -13,13 +13,16 @@ use crate::protocol::settled;
 use crate::support::{Owned, eventually};
 use crate::{connect, signal};
 
+/// The nodes of a cluster of the usual size.
 pub const ALL: &[u16] = &[0, 1, 2];
+pub const REPLACE: &str = "--replace";
 
 pub struct Cluster {
     /// The program of the next start.
     pub program: PathBuf,
-    nodes: [Option<Process>; 3],
-    ports: Ports,
+    nodes: Vec<Option<Process>>,
+    /// One for every three nodes.
+    ports: Vec<Ports>,
     folder: tempfile::TempDir,
 }
 
@@ -92,24 +95,46 @@ impl Drop for Process {
 }
 
 impl Cluster {
-    pub fn new(program: &Path) -> Cluster {
+    /// Three nodes whose folders do not exist yet.
+    pub fn unprepared(program: &Path) -> Cluster {
+        Cluster::of_size(program, 3)
+    }
+
+    pub fn of_size(program: &Path, size: u16) -> Cluster {
+        let ports = (0..size.div_ceil(3)).map(|_| Ports::take(None, 21_001).unwrap());
         Cluster {
             program: program.to_owned(),
-            nodes: Default::default(),
-            ports: Ports::take(None, 21_001).unwrap(),
+            nodes: (0..size).map(|_| None).collect(),
+            ports: ports.collect(),
             folder: tempfile::tempdir().unwrap(),
         }
     }
 
+    /// Three nodes that have never run.
+    pub fn new(program: &Path) -> Cluster {
+        let cluster = Cluster::unprepared(program);
+        cluster.init_all();
+        cluster
+    }
+
     pub fn running(program: &Path) -> Cluster {
-        let mut cluster = Cluster::new(program);
-        cluster.start(ALL);
+        Cluster::running_with(program, 3)
+    }
+
+    pub fn running_with(program: &Path, size: u16) -> Cluster {
+        let mut cluster = Cluster::of_size(program, size);
+        cluster.init_all();
+        cluster.start(&cluster.ids());
         cluster.settle();
         cluster
     }
 
+    pub fn ids(&self) -> Vec<u16> {
+        Vec::from_iter(0..self.nodes.len() as u16)
+    }
+
     pub fn port(&self, id: u16) -> u16 {
-        self.ports.first + id
+        self.ports[usize::from(id / 3)].first + id % 3
     }
 
     pub fn path(&self, name: &str) -> PathBuf {
@@ -121,7 +146,25 @@ impl Cluster {
     }
 
     pub fn command(&self, id: u16, data: &Path) -> Command {
-        program::node(&self.program, id, self.ports.first, data)
+        self.subcommand("node", id, data)
+    }
+
+    pub fn subcommand(&self, name: &str, id: u16, data: &Path) -> Command {
+        program::command(&self.program, name, id, &self.all_ports(), data)
+    }
+
+    fn all_ports(&self) -> Vec<u16> {
+        self.ids().into_iter().map(|id| self.port(id)).collect()
+    }
+
+    pub fn init(&self, id: u16, data: &Path, flags: &[&str]) {
+        program::init(&self.program, id, &self.all_ports(), data, flags);
+    }
+
+    pub fn init_all(&self) {
+        for id in self.ids() {
+            self.init(id, &self.data(id), &[]);
+        }
     }
 
     /// Starts a process that is not part of this cluster's nodes.
@@ -151,21 +194,22 @@ impl Cluster {
     pub fn replace(&mut self, id: u16) {
         self.kill(&[id]);
         fs::remove_dir_all(self.data(id)).unwrap();
-        self.start_with(id, &["--replace"]);
+        self.init(id, &self.data(id), &[REPLACE]);
+        self.start(&[id]);
     }
 
     /// Stops all nodes, and copies their folders to where [`Cluster::saved`] finds them.
     pub fn back_up(&mut self, name: &str) {
-        self.kill(ALL);
-        for &id in ALL {
+        self.kill(&self.ids());
+        for id in self.ids() {
             copy(&self.data(id), &self.saved(name, id));
         }
     }
 
     /// Stops all nodes, and gives them the folders of a backup.
     pub fn restore(&mut self, name: &str) {
-        self.kill(ALL);
-        for &id in ALL {
+        self.kill(&self.ids());
+        for id in self.ids() {
             copy(&self.saved(name, id), &self.data(id));
         }
     }
@@ -205,7 +249,7 @@ impl Cluster {
 
     /// Waits until all nodes serve, and report no missing peer.
     pub fn settle(&mut self) {
-        for &id in ALL {
+        for id in self.ids() {
             self.ask(id, "GET x");
             eventually(|| (!self.ask(id, "CLUSTER NODES").contains("disconnected")).then_some(()));
         }

@@ -1,11 +1,12 @@
 //! Several wrong folders at a time, and the book's procedures for right ones.
 
 use std::fs;
+use std::path::PathBuf;
 
 use rustix::process::Signal;
 
-use super::PROGRAM;
-use super::cluster::{ALL, Cluster, Process, copy};
+use super::cluster::{ALL, Cluster, Process, REPLACE, copy};
+use super::{PROGRAM, assert_fails, files, program};
 use crate::support::eventually;
 
 fn with_data() -> Cluster {
@@ -14,10 +15,106 @@ fn with_data() -> Cluster {
     cluster
 }
 
+/// The folders that n1 and n2 get if `init` is run for them a second time.
+fn new_folders(cluster: &Cluster) -> [PathBuf; 2] {
+    [1, 2].map(|id| {
+        let folder = cluster.path(&format!("new {id}"));
+        cluster.init(id, &folder, &[]);
+        folder
+    })
+}
+
+#[test]
+fn no_node_starts_on_a_disk_that_is_not_mounted() {
+    for size in [1, 3] {
+        let mut cluster = Cluster::running_with(&PROGRAM, size);
+        cluster.ask(0, "SET balance 100");
+        cluster.kill(&cluster.ids());
+
+        let (mount_point, typo) = (cluster.path("mount point"), cluster.path("typo"));
+        fs::create_dir_all(mount_point.join("lost+found")).unwrap();
+        for id in cluster.ids() {
+            cluster.refuses(id, &mount_point, "it is empty or missing");
+            cluster.refuses(id, &typo, "run `init` with the same options");
+        }
+
+        cluster.start(&cluster.ids());
+        assert_eq!(cluster.ask(0, "GET balance"), "100");
+    }
+}
+
+#[test]
+fn init_never_touches_a_folder_that_it_has_prepared() {
+    let mut cluster = Cluster::new(&program::build_milestone(
+        program::REPLACEMENT,
+        "right/leader.rs",
+    ));
+    for has_run in [false, true] {
+        if has_run {
+            cluster.start(ALL);
+            cluster.ask(0, "SET x 1");
+            cluster.kill(ALL);
+        }
+
+        let before = files(&cluster.data(0));
+        for flags in [&[][..], &[REPLACE]] {
+            let mut command = cluster.subcommand("init", 0, &cluster.data(0));
+            assert_fails(command.args(flags), 5, "it is already the folder of n0");
+        }
+        assert!(files(&cluster.data(0)) == before);
+    }
+}
+
+#[test]
+fn a_minority_answers_stale_reads_but_writes_nothing_until_a_majority_is_up() {
+    let mut cluster = Cluster::running_with(&PROGRAM, 9);
+    let keys = Vec::from_iter(0..20);
+    let for_each_key = |command: &str| {
+        let lines = keys
+            .iter()
+            .map(|key| command.replace('#', &key.to_string()));
+        Vec::from_iter(lines).join("\n")
+    };
+    cluster.ask(0, &for_each_key("SET # old"));
+    let disk = cluster.data(0).join("n0.disk");
+    // The leader design saves a commit soon after it has learned of it.
+    let has_key = |key: &&i32| {
+        let text = fs::read_to_string(&disk).unwrap();
+        text.contains(&format!(r#"["{key}","old"]"#))
+    };
+    let key = keys.iter().find(has_key).unwrap().to_string();
+
+    // These three are a whole group, and could commit writes by themselves.
+    let (group, others) = ([0, 1, 2], [3, 4]);
+    let before = eventually(|| {
+        cluster.kill(&cluster.ids());
+        let before = group.map(|id| files(&cluster.data(id)));
+        cluster.start(&group);
+        if cluster.ask(0, &format!("GETSTALE {key}")) == "old" {
+            return Some(before);
+        }
+        cluster.start(&cluster.ids());
+        cluster.settle();
+        None
+    });
+    let refusal = cluster.ask_once(0, &["SET", &key, "new"]);
+    assert!(
+        refusal.starts_with("-BUSY") && refusal.contains("majority"),
+        "{refusal}"
+    );
+    assert!(group.map(|id| files(&cluster.data(id))) == before);
+
+    cluster.start(&others);
+    assert_eq!(
+        cluster.ask(0, &format!("GET {key}\nSET {key} new")),
+        "old\n+OK"
+    );
+}
+
 #[test]
 fn a_stopped_cluster_is_restored_as_a_whole_even_at_other_addresses() {
     let mut cluster = with_data();
-    let backup = Cluster::new(&PROGRAM);
+    let backup = Cluster::unprepared(&PROGRAM);
     cluster.kill(ALL);
     for &id in ALL {
         copy(&cluster.data(id), &backup.data(id));
@@ -46,11 +143,12 @@ fn a_stopped_cluster_is_restored_as_a_whole_even_at_other_addresses() {
 }
 
 #[test]
-fn two_empty_folders_form_no_cluster_beside_a_paused_node() {
+fn two_new_folders_form_no_cluster_beside_a_paused_node() {
     let mut cluster = with_data();
     cluster.kill(&[1, 2]);
     cluster.node(0).signal(Signal::STOP);
-    let mut wrong = [1, 2].map(|id| cluster.spawn(id, &cluster.path(&format!("typo {id}"))));
+    let [first, second] = new_folders(&cluster);
+    let mut wrong = [cluster.spawn(1, &first), cluster.spawn(2, &second)];
     wrong[0].expect("listens on");
     assert!(
         cluster
@@ -60,7 +158,7 @@ fn two_empty_folders_form_no_cluster_beside_a_paused_node() {
 
     cluster.node(0).signal(Signal::CONT);
     for node in &mut wrong {
-        node.expect_refusal("empty or missing");
+        node.expect_refusal("a folder without data");
     }
     cluster.start(ALL);
     assert_eq!(cluster.ask(1, "GET x"), "old");
@@ -70,9 +168,8 @@ fn two_empty_folders_form_no_cluster_beside_a_paused_node() {
 fn a_wrong_majority_does_not_stop_the_right_node() {
     let [mut cluster, mut foreign] = [with_data(), Cluster::running(&PROGRAM)];
     foreign.kill(ALL);
-    let typos = [1, 2].map(|id| cluster.path(&format!("typo {id}")));
 
-    for [first, second] in [typos, [1, 2].map(|id| foreign.data(id))] {
+    for [first, second] in [new_folders(&cluster), [1, 2].map(|id| foreign.data(id))] {
         cluster.kill(ALL);
         let mut wrong = [cluster.spawn(1, &first), cluster.spawn(2, &second)];
         wrong[0].expect("connected to n2");

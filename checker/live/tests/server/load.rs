@@ -6,7 +6,7 @@ use std::thread::{self, JoinHandle};
 
 use simulator::ms;
 
-use super::cluster::{ALL, Cluster};
+use super::cluster::Cluster;
 use crate::connect;
 use crate::support::eventually;
 
@@ -21,13 +21,16 @@ struct Shared {
     /// A writer holds this from its request until it has recorded the reply.
     writing: RwLock<()>,
     /// The keys, by the node that acknowledged them. Each key is also its own value.
-    acknowledged: [Mutex<Vec<String>>; 3],
+    acknowledged: Vec<Mutex<Vec<String>>>,
 }
 
 impl Load {
     pub fn start(cluster: &Cluster) -> Load {
-        let shared = Arc::new(Shared::default());
-        let writers = ALL.iter().map(|&id| {
+        let shared = Arc::new(Shared {
+            acknowledged: cluster.ids().iter().map(|_| Mutex::default()).collect(),
+            ..Shared::default()
+        });
+        let writers = cluster.ids().into_iter().map(|id| {
             let (shared, port) = (Arc::clone(&shared), cluster.port(id));
             thread::spawn(move || shared.write(id, port))
         });
@@ -47,14 +50,16 @@ impl Load {
     }
 
     /// How many writes each node has acknowledged.
-    pub fn counts(&self) -> [usize; 3] {
+    pub fn counts(&self) -> Vec<usize> {
         let _paused = self.shared.writing.write().unwrap();
-        let acknowledged = self.shared.acknowledged.each_ref();
-        acknowledged.map(|keys| keys.lock().unwrap().len())
+        let acknowledged = self.shared.acknowledged.iter();
+        acknowledged
+            .map(|keys| keys.lock().unwrap().len())
+            .collect()
     }
 
     /// Forgets the writes after these counts, as a restore does. All nodes must be down.
-    pub fn forget_since(&self, counts: [usize; 3]) {
+    pub fn forget_since(&self, counts: Vec<usize>) {
         let _paused = self.shared.writing.write().unwrap();
         for (keys, count) in self.shared.acknowledged.iter().zip(counts) {
             keys.lock().unwrap().truncate(count);
@@ -67,12 +72,13 @@ impl Load {
             .drain(..)
             .for_each(|writer| writer.join().unwrap());
 
-        for &id in ALL {
+        let ids = cluster.ids();
+        for &id in &ids {
             let keys = self.shared.acknowledged[id as usize].lock().unwrap();
             for keys in keys.chunks(100) {
                 let reads = Vec::from_iter(keys.iter().map(|key| format!("GET {key}")));
                 assert_eq!(
-                    cluster.ask((id + 1) % 3, &reads.join("\n")),
+                    cluster.ask((id + 1) % ids.len() as u16, &reads.join("\n")),
                     keys.join("\n")
                 );
             }

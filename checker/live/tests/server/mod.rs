@@ -1,11 +1,14 @@
 //! Nodes that keep their data: started one by one, or by `live --data`.
 
 mod cluster;
+mod deadlines;
 mod drill;
 mod folders;
+mod handshake;
 mod held_up;
 mod hosts;
 mod load;
+mod memory;
 mod mistakes;
 mod program;
 mod replacement;
@@ -13,6 +16,8 @@ mod replacement_storms;
 mod reports;
 mod resources;
 mod restores;
+mod sizes;
+mod tails;
 mod upgrade;
 
 use std::collections::BTreeMap;
@@ -114,7 +119,7 @@ fn a_folder_that_is_in_use_damaged_or_foreign_is_rejected_and_stays_untouched() 
         (
             &log,
             Some(&zeroed_from(first_line_end + 20)),
-            "lacks data that had been synced",
+            "line 2 is damaged, and had been synced",
         ),
         (&log, Some(&other_log), "comes from another data folder"),
         (&history, None, "`n0.history` cannot be read: it is missing"),
@@ -132,7 +137,7 @@ fn a_folder_that_is_in_use_damaged_or_foreign_is_rejected_and_stays_untouched() 
             "`node.json` cannot be read",
         ),
         (&owner, Some(&owner_text.replace(": 3,", ": 9,")), "n0 of 9"),
-        (&owner, Some(r#"{"format": 3}"#), "a newer release"),
+        (&owner, Some(r#"{"format": 4}"#), "a newer release"),
         (&owner, Some(""), "missing or empty"),
         (&owner, None, "missing or empty"),
     ] {
@@ -176,11 +181,11 @@ fn a_wrong_command_line_creates_nothing() {
         ),
         ("--id 0 --peers localhost --storm", "unexpected argument"),
     ] {
-        let mut command = Command::new(&*PROGRAM);
-        command
-            .current_dir(&folder)
-            .args(["node", "--data", "data"]);
-        assert_fails(command.args(arguments.split(' ')), 2, words);
+        for name in ["init", "node"] {
+            let mut command = Command::new(&*PROGRAM);
+            command.current_dir(&folder).args([name, "--data", "data"]);
+            assert_fails(command.args(arguments.split(' ')), 2, words);
+        }
     }
     assert!(files(folder.path()).is_empty());
 }
@@ -209,6 +214,21 @@ fn live_keeps_its_data_only_in_a_folder_that_is_complete() {
     assert_fails(&mut with_data("cap/cp-register"), 2, "cannot restart");
     fs::remove_dir_all(folder.path().join("n1")).unwrap();
     assert_fails(&mut with_data(STORE), 5, "the data of n1 is missing");
+}
+
+#[test]
+fn a_plain_run_of_the_exported_program_keeps_its_data() {
+    let folder = tempfile::tempdir().unwrap();
+    for (words, reply) in [(&["SET", "x", "5"][..], "+OK"), (&["GET", "x"], "5")] {
+        let mut command = Command::new(&*PROGRAM);
+        command.env("CARGO_MANIFEST_DIR", folder.path().join("checker/cluster"));
+        let mut run = Run::start(&mut command);
+        assert_eq!(run.client()(words), reply);
+
+        run.supervisor.0.stdin.take();
+        run.leaves_nothing();
+    }
+    assert!(folder.path().join("data/n0/n0.disk").exists());
 }
 
 #[test]

@@ -63,16 +63,31 @@ pub fn with_main(code: &str, exercise: &Path) -> String {
     )
 }
 
-/// The command for one of three nodes on this machine.
+/// The command that starts one of three nodes on this machine.
 pub fn node(program: &Path, id: u16, first_port: u16, data: &Path) -> Command {
-    node_among(program, id, [0, 1, 2].map(|node| first_port + node), data)
+    command(
+        program,
+        "node",
+        id,
+        &[0, 1, 2].map(|node| first_port + node),
+        data,
+    )
 }
 
-/// The same, for nodes at any ports.
-pub fn node_among(program: &Path, id: u16, ports: [u16; 3], data: &Path) -> Command {
-    let peers = ports.map(|port| format!("localhost:{port}"));
+/// Prepares the folder of a node, in a cluster at these ports.
+#[track_caller]
+pub fn init(program: &Path, id: u16, ports: &[u16], data: &Path, flags: &[&str]) {
+    let mut command = command(program, "init", id, ports, data);
+    let output = command.args(flags).output().unwrap();
+    let error = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{command:?}: {error}");
+}
+
+/// `init` or `node`, for a cluster at these ports.
+pub fn command(program: &Path, name: &str, id: u16, ports: &[u16], data: &Path) -> Command {
+    let peers = Vec::from_iter(ports.iter().map(|port| format!("localhost:{port}")));
     let mut command = Command::new(program);
-    command.args(["node", "--id", &id.to_string(), "--peers", &peers.join(",")]);
+    command.args([name, "--id", &id.to_string(), "--peers", &peers.join(",")]);
     command.arg("--data").arg(data);
     command
 }

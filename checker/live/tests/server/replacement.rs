@@ -1,4 +1,4 @@
-//! `--replace`, and the dashboard's key. The probe makes a rebuild last as long as a test needs.
+//! `init --replace`, and the dashboard's key. The probe makes a rebuild last as long as a test needs.
 
 use std::fs;
 use std::io::Write;
@@ -9,13 +9,11 @@ use std::sync::LazyLock;
 
 use rustix::process::Signal;
 
-use super::cluster::{ALL, Cluster, Process, copy};
+use super::cluster::{ALL, Cluster, Process, REPLACE, copy};
 use super::program::{self, REPLACEMENT};
 use super::{PROGRAM, assert_fails, files};
 use crate::protocol::settled;
 use crate::support::{Run, eventually};
-
-const FLAG: &str = "--replace";
 
 pub static PROBE: LazyLock<PathBuf> =
     LazyLock::new(|| program::build_code(REPLACEMENT, include_str!("probe.rs")));
@@ -59,53 +57,55 @@ fn incarnations_calls_and_the_clock_continue_until_no_original_is_left() {
 }
 
 #[test]
-fn a_replacement_can_crash_or_be_lost_and_keep_its_flag() {
+fn a_replacement_can_crash_or_be_lost() {
     let mut cluster = Cluster::running(&PROBE);
     cluster.replace(1);
     assert_eq!(number(cluster.port(1), "incarnation"), 1);
     cluster.replace(1);
     assert_eq!(number(cluster.port(1), "incarnation"), 2);
 
-    for (flags, rebuilding) in [(&[][..], "yes"), (&[FLAG], "yes"), (&[FLAG], "no")] {
+    for rebuilding in ["yes", "no"] {
         if rebuilding == "no" {
             finish_rebuild(&mut cluster, 1);
         }
         cluster.kill(&[1]);
-        cluster.start_with(1, flags);
+        cluster.start(&[1]);
         cluster.await_info(1, &format!("incarnation:2\nrebuilding:{rebuilding}"));
     }
     assert!(!cluster.node(1).has_printed("is rebuilding"));
 }
 
 #[test]
-fn a_leftover_flag_retires_a_disk_that_is_not_mounted_as_the_book_warns() {
+fn one_init_replaces_a_machine_once() {
     let mut cluster = Cluster::running(&PROBE);
-    cluster.replace(1);
-    finish_rebuild(&mut cluster, 1);
+    let [unmounted, snapshot] = ["unmounted", "snapshot"].map(|name| cluster.path(name));
     cluster.kill(&[1]);
-    let unmounted = cluster.path("unmounted");
-    fs::rename(cluster.data(1), &unmounted).unwrap();
-
-    cluster.start_with(1, &[FLAG]);
-    cluster.node(1).expect("is rebuilding, as incarnation 2");
-    assert_eq!(number(cluster.port(1), "incarnation"), 2);
-    cluster.kill(&[1]);
-    cluster.refuses(1, &unmounted, "knows to have been replaced");
-
-    cluster.replace(1);
+    fs::remove_dir_all(cluster.data(1)).unwrap();
+    cluster.init(1, &cluster.data(1), &[REPLACE]);
+    copy(&cluster.data(1), &snapshot);
+    cluster.start(&[1]);
     finish_rebuild(&mut cluster, 1);
+
+    cluster.kill(&[1]);
+    fs::create_dir(&unmounted).unwrap();
+    cluster.refuses(1, &unmounted, "it is empty or missing");
+    cluster.refuses(1, &snapshot, "has already seen replace this node");
+
+    cluster.start(&[1]);
+    assert_eq!(number(cluster.port(1), "incarnation"), 1);
 }
 
 #[test]
-fn a_replacement_that_is_interrupted_before_its_folder_is_complete_starts_over() {
+fn an_init_that_was_interrupted_can_be_run_again() {
     let mut cluster = Cluster::running(&PROBE);
     cluster.kill(&[1]);
     fs::remove_dir_all(cluster.data(1)).unwrap();
-    fs::create_dir(cluster.data(1)).unwrap();
+    cluster.init(1, &cluster.data(1), &[REPLACE]);
     fs::write(cluster.data(1).join("node.json"), "").unwrap();
 
-    cluster.refuses(1, &cluster.data(1), "empty folder with `--replace`");
-    cluster.start_with(1, &[FLAG]);
+    cluster.refuses(1, &cluster.data(1), "run `init --replace` on an empty");
+    cluster.init(1, &cluster.data(1), &[REPLACE]);
+    cluster.start(&[1]);
     assert_eq!(number(cluster.port(1), "incarnation"), 1);
 }
 
@@ -148,7 +148,7 @@ fn a_rebuild_is_not_over_if_its_last_sync_fails() {
     client.write_all(b"GET finish\n").unwrap();
     fs::remove_file(cluster.data(1).join("n1.disk")).unwrap();
     node.signal(Signal::CONT);
-    node.expect_stop("empty folder with `--replace`");
+    node.expect_stop("run `init --replace` on an empty");
     assert!(!node.has_printed("has rebuilt"));
 }
 
@@ -181,7 +181,7 @@ fn a_replacement_waits_for_all_peers_and_for_an_earlier_rebuild() {
     cluster.node(1).expect("n0 is still rebuilding");
     cluster.ask(0, "GET finish");
     cluster.node(1).expect("but cannot reach n2");
-    assert!(!cluster.data(1).exists());
+    cluster.await_info(1, "incarnation:unknown");
 
     cluster.start(&[2]);
     assert_eq!(number(cluster.port(1), "incarnation"), 1);
@@ -189,27 +189,29 @@ fn a_replacement_waits_for_all_peers_and_for_an_earlier_rebuild() {
 
 #[test]
 fn the_flag_starts_no_new_cluster() {
-    let mut cluster = Cluster::new(&PROBE);
-    cluster.start_with(0, &[FLAG]);
-    cluster.start_with(1, &[FLAG]);
-    cluster.start(&[2]);
+    let mut cluster = Cluster::unprepared(&PROBE);
+    for (id, flags) in [(0, &[REPLACE][..]), (1, &[REPLACE]), (2, &[])] {
+        cluster.init(id, &cluster.data(id), flags);
+    }
+    cluster.start(ALL);
     cluster
         .node(0)
-        .expect("a new cluster starts without that flag");
+        .expect("for a new cluster, run `init` without that flag");
     cluster.node(2).expect("needs a majority");
-    assert!(ALL.iter().all(|id| !cluster.data(*id).exists()));
 }
 
 #[test]
 fn a_node_that_is_running_cannot_be_replaced_even_by_mistake() {
     let mut cluster = Cluster::running(&PROBE);
     let spare = cluster.path("spare");
+    cluster.init(1, &spare, &[REPLACE]);
+    let before = files(&spare);
     // First beside the original machine, and then beside its replacement.
     for incarnation in [0, 1] {
         let mut command = cluster.command(1, &spare);
-        Process::spawn(command.args([FLAG, "--listen", "127.0.0.2"]))
+        Process::spawn(command.args(["--listen", "127.0.0.2"]))
             .expect_refusal("To replace that node, stop it first");
-        assert!(!spare.exists());
+        assert!(files(&spare) == before);
         assert_eq!(number(cluster.port(1), "incarnation"), incarnation);
         cluster.replace(1);
     }
@@ -217,21 +219,21 @@ fn a_node_that_is_running_cannot_be_replaced_even_by_mistake() {
 
 #[test]
 fn at_a_new_address_a_replacement_says_which_peer_to_restart() {
-    let [mut cluster, elsewhere] = [Cluster::running(&PROBE), Cluster::new(&PROBE)];
+    let [mut cluster, elsewhere] = [Cluster::running(&PROBE), Cluster::unprepared(&PROBE)];
     let ports = [cluster.port(0), cluster.port(1), elsewhere.port(0)];
-    let start = |id, data: &Path, flags: &[&str]| {
-        Process::spawn(program::node_among(&PROBE, id, ports, data).args(flags))
-    };
+    let start =
+        |id, data: &Path| Process::spawn(&mut program::command(&PROBE, "node", id, &ports, data));
 
     // The old machine keeps running until the peers have turned away from it.
     cluster.node(2).signal(Signal::STOP);
     cluster.await_info(0, "n2 is not connected");
     cluster.await_info(1, "n2 is not connected");
-    let mut new = start(2, &elsewhere.data(2), &[FLAG]);
+    elsewhere.init(2, &elsewhere.data(2), &[REPLACE]);
+    let mut new = start(2, &elsewhere.data(2));
     let _peers = [0, 1].map(|id| {
         new.expect(&format!("restart n{id} with the new `--peers`"));
         cluster.kill(&[id]);
-        start(id, &cluster.data(id), &[])
+        start(id, &cluster.data(id))
     });
     assert_eq!(number(ports[2], "incarnation"), 1);
 
@@ -241,20 +243,14 @@ fn at_a_new_address_a_replacement_says_which_peer_to_restart() {
 
 #[test]
 fn the_flag_is_rejected_where_it_cannot_work() {
-    let mut cluster = Cluster::running(&PROBE);
-    cluster.kill(&[0]);
-    let (data, spare) = (cluster.data(0), cluster.path("spare"));
-    let before = files(&data);
-    assert_fails(cluster.command(0, &data).arg(FLAG), 5, "original one");
-    assert!(files(&data) == before);
-
-    let mut alone = Command::new(&*PROBE);
-    alone.args(["node", "--id", "0", "--peers", "localhost", FLAG, "--data"]);
-    assert_fails(alone.arg(&spare), 2, "at least two other nodes");
-
-    let mut earlier = program::node(&PROGRAM, 0, cluster.port(0), &spare);
-    assert_fails(earlier.arg(FLAG), 2, "from milestone 8 on");
-    assert!(!spare.exists());
+    for (cluster, words) in [
+        (Cluster::of_size(&PROBE, 1), "at least two other nodes"),
+        (Cluster::unprepared(&PROGRAM), "from milestone 8 on"),
+    ] {
+        let mut command = cluster.subcommand("init", 0, &cluster.data(0));
+        assert_fails(command.arg(REPLACE), 2, words);
+        assert!(!cluster.data(0).exists());
+    }
 }
 
 #[test]
@@ -282,8 +278,9 @@ fn a_replacements_folder_keeps_its_incarnation() {
 fn code_that_does_not_rebuild_stops_before_it_joins() {
     let mut cluster = Cluster::running(&PROBE);
     cluster.kill(&[0]);
+    cluster.init(0, &cluster.path("spare"), &[REPLACE]);
     let mut command = cluster.command(0, &cluster.path("spare"));
-    Process::spawn(command.arg(FLAG).env("NEVER_REBUILDS", "1"))
+    Process::spawn(command.env("NEVER_REBUILDS", "1"))
         .expect_stop("`is_rebuilding` returned false");
     assert!(!cluster.node(1).has_printed("has rebuilt"));
 }

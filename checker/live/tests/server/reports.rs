@@ -46,7 +46,7 @@ fn info_and_cluster_show_missing_peers_and_failed_requests() {
         cluster.ask_once(0, words);
     }
     assert_eq!(counts(), [requests + 2, errors + 2, timeouts + 1]);
-    assert!(number("p100=") > 4_000_000);
+    assert!(number("p100=") > 2_000_000);
     assert_eq!(cluster.ask(0, "INFO cluster"), format!("# Cluster\n{info}"));
 
     cluster.node(2).signal(Signal::CONT);

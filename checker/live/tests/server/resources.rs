@@ -11,16 +11,16 @@ use super::{PROGRAM, files};
 use crate::support::eventually;
 use crate::{connect, signal};
 
-const SECRET: &str = "0123456789abcdef";
+pub const SECRET: &str = "0123456789abcdef";
 
 /// Starts a cluster of one node, as the argument of this shell command.
-fn start_alone(launcher: &str) -> (Process, Cluster) {
-    let cluster = Cluster::new(&PROGRAM);
+pub fn start_alone(launcher: &str) -> (Process, Cluster) {
+    let cluster = Cluster::of_size(&PROGRAM, 1);
     fs::write(cluster.path("secret"), SECRET).unwrap();
+    fs::set_permissions(cluster.path("secret"), fs::Permissions::from_mode(0o644)).unwrap();
     let port = cluster.port(0);
-    let script = format!(
-        "{launcher} \"$0\" node --id 0 --peers localhost:{port} --data data --secret-file secret"
-    );
+    let options = format!("--id 0 --peers localhost:{port} --data data --secret-file secret");
+    let script = format!("(umask 0; \"$0\" init {options}) && {launcher} \"$0\" node {options}");
 
     let mut command = Command::new("sh");
     command
@@ -96,7 +96,8 @@ fn a_node_without_a_majority_stops_collecting_writes_but_serves_stale_reads() {
 
 #[test]
 fn only_the_owner_can_read_the_data() {
-    let (_node, cluster) = start_alone("umask 0 && exec");
+    let (node, cluster) = start_alone("umask 0 && exec");
+    assert!(node.has_printed("other users can read `secret`"));
     let data = cluster.path("data");
     let paths = files(&data).into_keys().chain([data]);
     let modes = paths.map(|path| path.metadata().unwrap().permissions().mode() & 0o777);

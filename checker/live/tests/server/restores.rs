@@ -33,7 +33,7 @@ fn a_folder_from_before_a_restore_stops_only_its_own_node() {
         cluster.kill(ALL);
         let mut first = cluster.spawn(2, &wrong);
         first.expect("listens on");
-        cluster.ask(2, "GET x");
+        first.expect("answers only stale reads");
         cluster.start(&[0]);
         cluster.node(0).expect("refuses n2");
         cluster.start(&[1]);

@@ -1,4 +1,4 @@
-//! A cluster gets a new program, one node at a time and under load.
+//! A cluster gets a new program, under load.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,7 +8,7 @@ use std::sync::Mutex;
 
 use rustix::process::Signal;
 
-use super::cluster::{ALL, Cluster, copy};
+use super::cluster::{ALL, Cluster};
 use super::load::Load;
 use super::{PROGRAM, assert_fails, program};
 use crate::database::DESIGNS;
@@ -22,6 +22,8 @@ type Release = (&'static str, &'static str);
 const RELEASE_0_1_5: Release = ("88bfe046", program::TRANSACTIONS);
 /// The first release with `--replace`.
 const RELEASE_0_1_6: Release = ("db54e465", program::REPLACEMENT);
+/// The last release whose nodes send each other the secret.
+const RELEASE_0_1_7: Release = ("3d876aac", program::REPLACEMENT);
 const MANIFEST: &str = r#"
 package = { name = "server", edition = "2024" }
 [dependencies]
@@ -81,54 +83,34 @@ fn restart(cluster: &mut Cluster, load: &Load, id: u16) {
     }
 }
 
+/// A release has no `init`.
+fn start_released(program: &Path) -> (Cluster, Load) {
+    let mut cluster = Cluster::unprepared(program);
+    cluster.start(ALL);
+    cluster.settle();
+    let load = Load::start(&cluster);
+    load.expect_writes(ALL);
+    (cluster, load)
+}
+
 #[test]
 #[ignore = "slow: builds a release; needs git"]
-fn a_cluster_of_0_1_5_is_upgraded_and_rolled_back() {
+fn a_cluster_of_0_1_5_is_stopped_and_upgraded() {
     for design in DESIGNS {
-        let (old, new) = (
-            build_released(RELEASE_0_1_5, design),
-            program::build(design),
-        );
-        let mut cluster = Cluster::running(&old);
-        let load = Load::start(&cluster);
-        load.expect_writes(ALL);
-        let backup = cluster.path("backup");
-        copy(&cluster.data(2), &backup);
+        let (mut cluster, load) = start_released(&build_released(RELEASE_0_1_5, design));
+        cluster.back_up("backup");
 
-        cluster.program = new.clone();
-        for &id in ALL {
-            cluster.kill(&[id]);
-            cluster.refuses(id, &cluster.path("typo"), "empty or missing");
-            restart(&mut cluster, &load, id);
-        }
-        cluster.kill(&[2]);
-        cluster.refuses(2, &backup, "Nothing was changed");
+        cluster.program = program::build(design);
+        cluster.start(&[0, 1]);
+        let new = cluster.path("new");
+        cluster.init(2, &new, &[]);
+        cluster.refuses(2, &new, "a folder without data");
 
-        // The old program cannot check its folder, so the others must keep it out.
-        cluster.program = old;
-        let unchecked = cluster.spawn(2, &backup);
-        cluster.node(0).expect("n2 runs release 0.1.5");
-        assert_ne!(cluster.ask_once(2, &["SET", "x", "1"]), "+OK");
-        drop(unchecked);
-
-        // The changelog describes this way back.
-        cluster.kill(ALL);
-        copy(&cluster.data(2), &backup);
-        for &id in ALL {
-            for kind in ["history", "watermark"] {
-                fs::remove_file(cluster.data(id).join(format!("n{id}.{kind}"))).unwrap();
-            }
-        }
         cluster.start(ALL);
+        cluster.settle();
         load.expect_writes(ALL);
-
-        cluster.program = new;
-        restart(&mut cluster, &load, 0);
-        restart(&mut cluster, &load, 1);
         cluster.kill(&[2]);
-        let mut outdated = cluster.spawn(2, &backup);
-        outdated.expect("refuses n0");
-        drop(outdated);
+        cluster.refuses(2, &cluster.saved("backup", 2), "Nothing was changed");
         restart(&mut cluster, &load, 2);
         load.read_back(&cluster);
     }
@@ -139,25 +121,16 @@ fn a_cluster_of_0_1_5_is_upgraded_and_rolled_back() {
 fn milestone_7_of_0_1_5_moves_to_milestone_8_even_after_it_has_lost_a_disk() {
     for design in DESIGNS {
         let old = build_released(RELEASE_0_1_5, design);
-        let mut cluster = Cluster::running(&old);
-        let load = Load::start(&cluster);
-        load.expect_writes(ALL);
-        let lost = cluster.path("lost");
-        cluster.kill(&[2]);
-        copy(&cluster.data(2), &lost);
+        let (mut cluster, load) = start_released(&old);
+        cluster.back_up("backup");
 
         cluster.program = program::build_milestone(program::REPLACEMENT, design);
         cluster.replace(2);
-        for id in [0, 1] {
-            let obstacle = format!("n{id} runs a program that cannot replace a node");
-            cluster.node(2).expect(&obstacle);
-            cluster.kill(&[id]);
-            cluster.start(&[id]);
-        }
+        cluster.start(ALL);
         cluster.await_info(2, "can_lose_machine:yes");
 
         cluster.kill(&[2]);
-        cluster.refuses(2, &lost, "Nothing was changed");
+        cluster.refuses(2, &cluster.saved("backup", 2), "Nothing was changed");
         let mut released = program::node(&old, 2, cluster.port(0), &cluster.data(2));
         assert_fails(&mut released, 5, "a newer release wrote it");
         cluster.start(&[2]);
@@ -165,34 +138,34 @@ fn milestone_7_of_0_1_5_moves_to_milestone_8_even_after_it_has_lost_a_disk() {
     }
 }
 
+/// The changelog says to stop all nodes. An operator who has not read it must lose nothing, either.
 #[test]
-#[ignore = "slow: builds a release; needs git"]
-fn milestone_8_of_0_1_6_is_upgraded_node_by_node_and_replaces_machines_on_the_way() {
-    for design in DESIGNS {
-        let old = build_released(RELEASE_0_1_6, design);
-        let new = program::build_milestone(program::REPLACEMENT, design);
-        let mut cluster = Cluster::running(&old);
-        let load = Load::start(&cluster);
-        load.expect_writes(ALL);
-        cluster.ask(0, "SET early 1");
+#[ignore = "slow: builds two releases; needs git"]
+fn a_running_cluster_with_a_replacement_loses_nothing_even_if_it_is_upgraded_node_by_node() {
+    let [quorums, leader] = DESIGNS;
+    for (release, design) in [
+        (RELEASE_0_1_6, quorums),
+        (RELEASE_0_1_7, quorums),
+        (RELEASE_0_1_7, leader),
+    ] {
+        let (mut cluster, load) = start_released(&build_released(release, design));
+        cluster.kill(&[2]);
+        fs::remove_dir_all(cluster.data(2)).unwrap();
+        cluster.start_with(2, &["--replace"]);
+        cluster.await_info(2, "can_lose_machine:yes");
 
-        let replace = |cluster: &mut Cluster, id, program: &PathBuf| {
-            cluster.program.clone_from(program);
-            cluster.replace(id);
-            cluster.await_info(id, "can_lose_machine:yes");
-            assert_eq!(cluster.ask(id, "GETSTALE early"), "1");
-            load.expect_writes(ALL);
-        };
-        replace(&mut cluster, 2, &old);
+        cluster.program = program::build_milestone(program::REPLACEMENT, design);
+        for (id, serving) in [(0, &[1, 2][..]), (1, &[0, 1]), (2, ALL)] {
+            cluster.kill(&[id]);
+            cluster.start(&[id]);
+            if id < 2 {
+                cluster.node(id).expect("runs release 0.1.7 or earlier");
+            }
+            load.expect_writes(serving);
+        }
 
-        // Each release rebuilds from one peer of each.
-        cluster.program = new.clone();
-        restart(&mut cluster, &load, 0);
-        replace(&mut cluster, 1, &old);
-        replace(&mut cluster, 2, &new);
-        restart(&mut cluster, &load, 1);
-
-        replace(&mut cluster, 0, &new);
+        cluster.replace(0);
+        cluster.await_info(0, "can_lose_machine:yes");
         load.read_back(&cluster);
     }
 }

@@ -180,7 +180,8 @@ fn write_draft(
     let room = ROOM.max(values.bytes());
     let (calls, time) = (reserved.calls, reserved.time.as_micros());
     // The values are already text, so serde cannot write this `FirstRecord`.
-    let mut json = format!(r#"{{"format":{FORMAT},"file":{id},"revision":{revision},"room":{room},"#);
+    let mut json =
+        format!(r#"{{"format":{FORMAT},"file":{id},"revision":{revision},"room":{room},"#);
     if let Some(folder) = folder {
         json += &format!(r#""folder":{folder},"#);
     }

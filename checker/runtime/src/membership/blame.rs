@@ -33,9 +33,8 @@ impl View<'_> {
     pub fn conflict(&self) -> Option<Conflict> {
         let View { own, peer, .. } = *self;
         if own.rebuild == Rebuild::Candidate {
-            let contact = peer.reached.get(&own.node.index())?;
-            return contact.is_rival_of(own, self.uptime).then_some(Conflict {
-                problem: Problem::StillRunning,
+            return Some(Conflict {
+                problem: self.problem_of_candidate()?,
                 blame: Blame::Own,
             });
         }
@@ -51,6 +50,18 @@ impl View<'_> {
             Comparison::Unrelated => (Problem::OtherCluster, self.blame_in_dispute()),
         };
         Some(Conflict { problem, blame })
+    }
+
+    fn problem_of_candidate(&self) -> Option<Problem> {
+        let View { own, peer, .. } = *self;
+        let known = peer.history.known_folders();
+        if own.replacement.is_some_and(|id| known.contains(&id)) {
+            return Some(Problem::Used);
+        }
+
+        let contact = peer.reached.get(&own.node.index())?;
+        let is_running = contact.is_rival_of(own, self.uptime);
+        is_running.then_some(Problem::StillRunning)
     }
 
     /// `None` unless the peer reaches another process that is running as this node.
@@ -213,6 +224,7 @@ mod tests {
             reached: Default::default(),
             addresses: Vec::new(),
             rebuild: Rebuild::Done,
+            replacement: None,
             reserved: Default::default(),
             time_of_day: Duration::ZERO,
         }

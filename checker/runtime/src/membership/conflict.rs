@@ -22,10 +22,10 @@ pub enum Problem {
     Retired,
     /// A candidate is to replace a node that is still running.
     StillRunning,
+    /// A candidate's folder is a copy, and the original has already replaced the node.
+    Used,
     /// Another process is running as the same node.
     Duplicate,
-    /// The peer has gone back to release 0.1.5, so its folder cannot be checked.
-    Downgraded,
     OtherCluster,
     /// The folders have gone separate ways, as those from before and after a restore do.
     Diverged,
@@ -57,10 +57,10 @@ impl Conflict {
         };
         match self.problem {
             Problem::Empty => format!(
-                "{node} has an empty or missing folder, but {witness} remembers that it had data"
+                "{node} has a folder without data, but {witness} remembers that it had data"
             ),
             Problem::EmptyAfterUpgrade => format!(
-                "{node} has an empty or missing folder, and {witness} cannot tell whether it had \
+                "{node} has a folder without data, and {witness} cannot tell whether it had \
                  data under release 0.1.5"
             ),
             Problem::Older => format!(
@@ -76,8 +76,8 @@ impl Conflict {
             Problem::Duplicate => {
                 format!("{peer} reaches another process that is already running as this node")
             }
-            Problem::Downgraded => {
-                format!("{peer} runs release 0.1.5, but this folder remembers a later one")
+            Problem::Used => {
+                format!("it is a copy of a folder that {peer} has already seen replace this node")
             }
             Problem::OtherCluster => format!(
                 "the folders of this node and {peer} share no history, as if from different clusters"
@@ -100,8 +100,8 @@ impl Conflict {
         let advice = match self.problem {
             Problem::Retired => &format!(
                 "Keep this machine down while its replacement runs, or check `--data`. To use it\n\
-                 again, stop the replacement, and start this node on an empty folder with\n\
-                 `--replace`.\n{unfinished_restore}"
+                 again, stop the replacement, and run `init --replace` on an empty\n\
+                 folder.\n{unfinished_restore}"
             ),
             Problem::Older | Problem::OtherFolder if remedy.allows_replacement() => {
                 &format!("{CHECK}\n{}\n{unfinished_restore}", remedy.advice())

@@ -188,7 +188,7 @@ impl History {
         !self.known_folders().is_disjoint(&other.known_folders())
     }
 
-    fn known_folders(&self) -> BTreeSet<u64> {
+    pub fn known_folders(&self) -> BTreeSet<u64> {
         let positions = self.seen.values().chain(self.reported.values());
         let in_use = positions.map(|position| position.folder).chain(self.folder);
         in_use.chain(self.retired.iter().copied()).collect()

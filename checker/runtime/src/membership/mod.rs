@@ -12,6 +12,8 @@
 //! - Each message also carries what its sender has reserved, and the receiver's history has bounds
 //!   for that just as early. No status leaves before the history in it is durable.
 //! - Nothing is learned from a peer with a conflict, and nothing is written while joining.
+//! - Without a supervisor, a node joins only with a majority whose folders fit its own. It takes a
+//!   write only once a majority has recorded that start.
 
 mod blame;
 mod bounds;
@@ -33,8 +35,8 @@ use std::time::{Duration, Instant};
 use simulator::{NodeId, secs};
 
 use self::blame::View;
+use self::conflict::Blame;
 pub use self::conflict::Conflict;
-use self::conflict::{Blame, Problem};
 pub use self::history::History;
 pub use self::observation::{Observation, Outcome, Reach};
 pub use self::replacement::Inheritance;
@@ -46,14 +48,19 @@ use crate::ids::new_session;
 use crate::log::Reservation;
 use crate::members::{Address, node_ids};
 
-/// How long a node waits for peers that may be starting at the same time. A node that restarts
-/// alone must still answer a stale read within 5 seconds.
+/// How long a node waits for peers that may be starting at the same time.
 const JOIN_TIME: Duration = secs(2);
+/// How long it waits for them before it answers stale reads, whose deadline is not much later.
+const READ_TIME: Duration = secs(1);
 
 pub struct Membership {
     pub own: Status,
     pub together: Together,
+    /// A supervisor has checked all folders together, so its nodes can start alone.
+    pub needs_majority: bool,
     started: Instant,
+    /// Since when it has had enough peers to start.
+    ready_since: Instant,
     addresses: Vec<Address>,
     peers: BTreeMap<NodeId, Peer>,
     must_save: bool,
@@ -64,20 +71,13 @@ struct Peer {
     latest: Option<Observation>,
     /// According to the latest observation.
     conflict: Option<Conflict>,
-    /// This outlasts a failed probe, because a slow peer's messages are still good.
-    accepted: Option<Sender>,
-}
-
-/// The origin of a message.
-#[derive(Clone, Copy, PartialEq)]
-pub enum Sender {
-    Process(u64),
-    /// A node of release 0.1.5, which has no id.
-    Unchecked,
+    /// The process with which messages pass. This outlasts a failed probe, because a slow peer's
+    /// messages are still good.
+    accepted: Option<u64>,
 }
 
 impl Membership {
-    /// The node's folder must already be locked, if it exists.
+    /// The node's folder must already be locked.
     pub fn new(node: NodeId, addresses: &[Address], history: History, revision: u64) -> Membership {
         let peers = node_ids(addresses.len())
             .into_iter()
@@ -95,11 +95,14 @@ impl Membership {
                 reached: BTreeMap::new(),
                 addresses: addresses.to_vec(),
                 rebuild: Rebuild::Unsupported,
+                replacement: None,
                 reserved: Reservation::default(),
                 time_of_day: Duration::ZERO,
             },
             together: Together::never(addresses.len()),
+            needs_majority: true,
             started: Instant::now(),
+            ready_since: Instant::now(),
             addresses: addresses.to_vec(),
             peers: peers.map(|peer| (peer, Peer::default())).collect(),
             must_save: false,
@@ -122,9 +125,7 @@ impl Membership {
         self.own.reached = reached.collect();
 
         let mut contacts = self.own.reached.clone();
-        contacts.retain(|node, contact| {
-            self.accepted(NodeId::new(*node)) == Some(Sender::Process(contact.process))
-        });
+        contacts.retain(|node, contact| self.accepted(NodeId::new(*node)) == Some(contact.process));
         self.own.contacts = contacts;
     }
 
@@ -138,11 +139,13 @@ impl Membership {
             Outcome::Status(status) if status.phase == Phase::Joining => None,
             Outcome::Status(status) => {
                 self.remember(status);
-                Some(Sender::Process(status.process))
+                Some(status.process)
             }
-            Outcome::NoStatus => Some(Sender::Unchecked),
             Outcome::Silent | Outcome::Failed(_) => self.accepted(node),
         };
+        if self.needs_majority && !self.has_majority() {
+            self.ready_since = Instant::now();
+        }
         let latest = Some(observation);
         self.peers.insert(
             node,
@@ -168,17 +171,37 @@ impl Membership {
         }
     }
 
+    /// Whether a joining node may answer stale reads. An old copy can only make them older.
+    pub fn may_read_alone(&self) -> bool {
+        let mut conflicts = self.peers.values().filter_map(|peer| peer.conflict);
+        let is_undisputed = conflicts.all(|conflict| conflict.blame == Blame::Peer);
+        self.own.revision > 0 && is_undisputed && self.started.elapsed() >= READ_TIME
+    }
+
+    /// Whether a node that has started may take other requests than stale reads.
+    pub fn may_write(&self) -> bool {
+        !self.needs_majority || self.own.phase == Phase::Confirmed
+    }
+
+    /// Whether a majority of the nodes, including this one, has folders that fit.
+    fn has_majority(&self) -> bool {
+        let agreeing = self.peers.values().filter(|peer| peer.agrees());
+        self.is_majority(1 + agreeing.count())
+    }
+
     fn obstacle_for_folder(&self) -> Option<&'static str> {
         const CHECKING: &str = "it is checking its data folder with its peers";
         const DISPUTED: &str =
             "its folder does not fit a peer's; check `--data` on all nodes, and stop any wrong one";
         const SILENT: &str =
-            "its folder is empty, and a peer has not responded; if it is paused, resume or stop it";
-        const NEW: &str = "its folder is empty, so it needs a majority of the nodes to start";
+            "its folder is new, and a peer has not responded; if it is paused, resume or stop it";
+        const NEW: &str = "its folder is new, so it needs a majority of the nodes to start";
+        const ALONE: &str =
+            "it needs a majority of the nodes to confirm its folder, and answers only stale reads";
 
         let peers = || self.peers.values();
         let agreeing = || peers().filter(|peer| peer.agrees());
-        let has_majority = self.is_majority(1 + agreeing().count());
+        let has_majority = self.has_majority();
         for conflict in peers().filter_map(|peer| peer.conflict) {
             match conflict.blame {
                 Blame::Peer => {}
@@ -188,6 +211,9 @@ impl Membership {
         }
         if self.own.is_empty() && !has_majority {
             return Some(NEW);
+        }
+        if self.needs_majority && !has_majority {
+            return Some(ALONE);
         }
 
         let statuses = || agreeing().filter_map(Peer::status);
@@ -202,7 +228,7 @@ impl Membership {
             && statuses().any(|status| status.phase != Phase::Joining);
         // Two empty folders must not form a cluster beside a node that is merely paused.
         let is_in_doubt = self.own.is_empty() && peers().any(Peer::may_still_reply);
-        let has_waited = self.started.elapsed() >= JOIN_TIME && !is_in_doubt;
+        let has_waited = self.ready_since.elapsed() >= JOIN_TIME && !is_in_doubt;
         if peers().all(Peer::has_replied) || is_vouched_for || has_waited {
             None
         } else if is_in_doubt {
@@ -216,11 +242,14 @@ impl Membership {
     pub fn start(&mut self) {
         if self.own.history.folder.is_none() {
             self.own.history.addresses.clone_from(&self.addresses);
+            self.own.history.folder = self.own.replacement;
         }
         self.own
             .history
             .add_start(self.own.process, self.own.revision);
         self.own.phase = Phase::Running;
+        // A cluster of one node gets no observations.
+        self.confirm_folder_and_addresses();
     }
 
     /// Returns the history if it has changed in a way that the watermark does not cover.
@@ -229,7 +258,7 @@ impl Membership {
     }
 
     /// The process with which this node exchanges the messages for `node`, if any.
-    pub fn accepted(&self, node: NodeId) -> Option<Sender> {
+    pub fn accepted(&self, node: NodeId) -> Option<u64> {
         self.peers.get(&node)?.accepted
     }
 
@@ -269,26 +298,18 @@ impl Membership {
     }
 
     fn find_conflict(&self, observation: &Observation) -> Option<Conflict> {
-        let (problem, blame) = match &observation.outcome {
-            Outcome::Status(status) => {
-                let others = self.statuses().filter(|other| other.node != status.node);
-                let view = View {
-                    own: &self.own,
-                    peer: status,
-                    others: others.collect(),
-                    uptime: observation.asked.duration_since(self.started),
-                    node_count: self.addresses.len(),
-                };
-                return view.conflict();
-            }
-            Outcome::NoStatus if self.own.rebuild == Rebuild::Candidate => return None,
-            Outcome::NoStatus if self.own.is_empty() => (Problem::EmptyAfterUpgrade, Blame::Own),
-            Outcome::NoStatus if self.own.folder_of(observation.peer).is_some() => {
-                (Problem::Downgraded, Blame::Peer)
-            }
-            _ => return None,
+        let Outcome::Status(status) = &observation.outcome else {
+            return None;
         };
-        Some(Conflict { problem, blame })
+        let others = self.statuses().filter(|other| other.node != status.node);
+        let view = View {
+            own: &self.own,
+            peer: status,
+            others: others.collect(),
+            uptime: observation.asked.duration_since(self.started),
+            node_count: self.addresses.len(),
+        };
+        view.conflict()
     }
 
     fn remember(&mut self, status: &Status) {
@@ -346,7 +367,6 @@ impl Peer {
         match self.outcome() {
             _ if self.conflict.is_some() => Rebuild::Unknown,
             Some(Outcome::Status(status)) => status.rebuild,
-            Some(Outcome::NoStatus) => Rebuild::Unsupported,
             _ => Rebuild::Unknown,
         }
     }
@@ -357,7 +377,7 @@ impl Peer {
     }
 
     fn has_replied(&self) -> bool {
-        matches!(self.outcome(), Some(Outcome::Status(_) | Outcome::NoStatus))
+        self.status().is_some()
     }
 
     fn may_still_reply(&self) -> bool {

@@ -139,7 +139,10 @@ fn advance(node: &mut Membership, has_waited: bool) {
             }
             node.start();
         }
-        Phase::Joining if has_waited => node.started -= JOIN_TIME,
+        Phase::Joining if has_waited => {
+            node.started -= JOIN_TIME;
+            node.ready_since -= JOIN_TIME;
+        }
         Phase::Joining => {}
         Phase::Running | Phase::Confirmed => node.own.revision += 1,
     }

@@ -14,8 +14,6 @@ pub struct Observation {
 
 pub enum Outcome {
     Status(Box<Status>),
-    /// A node of release 0.1.5 has replied.
-    NoStatus,
     /// There was a connection, but no reply in time.
     Silent,
     Failed(String),
@@ -35,7 +33,7 @@ pub enum Reach {
 impl Outcome {
     pub fn reach(&self) -> Reach {
         match self {
-            Outcome::Status(_) | Outcome::NoStatus => Reach::Connected,
+            Outcome::Status(_) => Reach::Connected,
             Outcome::Silent => Reach::Unreachable("it does not respond".to_owned()),
             Outcome::Failed(reason) => Reach::Unreachable(reason.clone()),
         }

@@ -2,7 +2,7 @@
 //!
 //! 1. As a *candidate*, it changes nothing until all peers reach it, and all replacements among
 //!    them can rebuild together with it. Then it takes an incarnation above all that they remember,
-//!    and creates its folder. Until then, its old folder can still come back.
+//!    and records it in its folder. Until then, its old folder can still come back.
 //! 2. It waits until all peers have recorded that folder, and so refuse the earlier ones. Only then
 //!    does the node's code run.
 //!
@@ -19,7 +19,7 @@ use crate::log::Reservation;
 /// number.
 const ASSUMED_CALLS: u32 = 214_748_364;
 
-const NEW_CLUSTER: &str = "; a new cluster starts without that flag";
+const NEW_CLUSTER: &str = "; for a new cluster, run `init` without that flag";
 
 /// What a replacement takes over from its peers.
 pub struct Inheritance {
@@ -127,7 +127,9 @@ impl Membership {
                     .statuses()
                     .all(|status| status.history.folder.is_none());
                 let hint = if is_new_cluster { NEW_CLUSTER } else { "" };
-                Some(format!("{node} has `--replace`, too, and {reason}{hint}"))
+                Some(format!(
+                    "{node} comes from `init --replace`, too, and {reason}{hint}"
+                ))
             }
             Rebuild::Unsupported => Some(format!(
                 "{node} runs a program that cannot replace a node; restart it with this program"

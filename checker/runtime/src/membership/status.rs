@@ -1,5 +1,4 @@
-//! What a node tells a probe about itself and its data folder. Nodes of different
-//! releases exchange this, so a new field needs a default.
+//! What a node tells a probe about itself and its data folder.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -26,25 +25,21 @@ pub struct Status {
     /// The peers that it reaches and has accepted, by their index.
     pub contacts: BTreeMap<usize, Contact>,
     /// The peers that it reaches, whether or not it has accepted them.
-    #[serde(default)]
     pub reached: BTreeMap<usize, Contact>,
     /// Its `--peers`.
-    #[serde(default)]
     pub addresses: Vec<Address>,
-    #[serde(default)]
     pub rebuild: Rebuild,
-    #[serde(default)]
+    /// The id that `init --replace` has chosen for its folder.
+    pub replacement: Option<u64>,
     pub reserved: Reservation,
     /// Since 1970.
-    #[serde(default)]
     pub time_of_day: Duration,
 }
 
 /// Whether a node has all that the others rely on it for.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Rebuild {
     /// Its program knows nothing of replacements.
-    #[default]
     Unsupported,
     /// It is a replacement that has no incarnation yet.
     Candidate,

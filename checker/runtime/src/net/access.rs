@@ -1,11 +1,14 @@
-//! Who may use a connection: clients present the secret with `AUTH`, and peers in their greeting.
+//! Who may use a connection: clients present the secret with `AUTH`, and peers prove it in a
+//! [handshake](super::handshake).
 
 use ctutils::CtEq;
 use simulator::NodeId;
 
-use super::{GREETING, MESSAGE};
+use super::handshake::{self, CHALLENGE, Caller, PROOF, REJECTED};
+use super::{MESSAGE, RELAY, STATUS};
 use crate::Reply;
-use crate::members::{Members, node_ids};
+use crate::dialog::REQUEST;
+use crate::members::Members;
 
 /// Libraries recognize the first word of each.
 pub const NO_AUTH: &str = "NOAUTH send AUTH with the cluster's secret first";
@@ -16,36 +19,31 @@ const WRONG_SECRET: &str = "WRONGPASS the secret is wrong, or the user is not `d
 pub enum Admission {
     Execute,
     Reply(Reply),
+    /// Reply to a step of a handshake, which does not count as a command.
+    Handshake(Reply),
     /// Reply, and close the connection.
     Reject(Reply),
 }
 
 pub struct Access {
     pub is_authenticated: bool,
-    /// The node that has opened this connection.
-    pub peer: Option<NodeId>,
-}
-
-/// The first command on a link. It also reveals nodes that were given different lists of peers.
-pub fn greeting(members: &Members, from: NodeId, to: NodeId) -> [String; 4] {
-    let secret = members.secret.as_deref().unwrap_or_default();
-    [GREETING, secret, &from.to_string(), &describe(members, to)].map(str::to_owned)
-}
-
-fn describe(members: &Members, node: NodeId) -> String {
-    format!(
-        "{node} of {} in `{}`",
-        members.addresses.len(),
-        members.program
-    )
+    /// Present once a handshake has succeeded.
+    pub caller: Option<Caller>,
+    /// Present during a handshake.
+    challenge: Option<String>,
 }
 
 impl Access {
     pub fn new(members: &Members) -> Access {
         Access {
             is_authenticated: members.secret.is_none(),
-            peer: None,
+            caller: None,
+            challenge: None,
         }
+    }
+
+    pub fn is_client(&self) -> bool {
+        self.is_authenticated && self.caller.is_none() && self.challenge.is_none()
     }
 
     /// Checks a command that node `own`, or else the proxy, has received. Removes the credentials
@@ -56,17 +54,15 @@ impl Access {
         members: &Members,
         own: Option<NodeId>,
     ) -> Admission {
-        if is_at(words, 0, GREETING) {
-            return match check_greeting(words, members, own) {
-                Ok(peer) => {
-                    (self.is_authenticated, self.peer) = (true, Some(peer));
-                    Admission::Reply(Reply::Ok)
-                }
-                Err(problem) => Admission::Reject(Reply::Error(format!("REJECTED {problem}"))),
+        let challenge = self.challenge.take();
+        if is_at(words, 0, CHALLENGE) || is_at(words, 0, PROOF) {
+            return match self.shake_hands(challenge, words, members, own) {
+                Ok(text) => Admission::Handshake(Reply::text(text)),
+                Err(problem) => Admission::Reject(Reply::Error(format!("{REJECTED}{problem}"))),
             };
         }
-        if is_at(words, 0, MESSAGE) && self.peer.is_none() {
-            return Admission::Reject(Reply::error("ERR only a peer can send messages"));
+        if self.is_forbidden(words) {
+            return Admission::Reject(Reply::error("ERR only a node can send this command"));
         }
 
         let Some(secret) = &members.secret else {
@@ -88,6 +84,37 @@ impl Access {
         }
     }
 
+    /// Returns the challenge, or else this node's proof. A challenge is good for one attempt.
+    fn shake_hands(
+        &mut self,
+        challenge: Option<String>,
+        words: &[Vec<u8>],
+        members: &Members,
+        own: Option<NodeId>,
+    ) -> Result<String, String> {
+        let own = own.ok_or("this is the proxy, and not a node")?;
+        if is_at(words, 0, CHALLENGE) {
+            let nonce = handshake::nonce().map_err(|error| error.to_string())?;
+            return Ok(self.challenge.insert(nonce).clone());
+        }
+
+        let challenge = challenge.ok_or("a proof needs a challenge")?;
+        let (caller, proof) = handshake::verify(members, own, &challenge, &words[1..])?;
+        (self.is_authenticated, self.caller) = (true, Some(caller));
+        Ok(proof)
+    }
+
+    /// These commands would get past the limits on clients.
+    fn is_forbidden(&self, words: &[Vec<u8>]) -> bool {
+        let allowed = self.caller.map(|caller| match caller {
+            Caller::Link(_) => MESSAGE,
+            Caller::Probe => STATUS,
+            Caller::Relay => RELAY,
+        });
+        let mut internal = [MESSAGE, STATUS, RELAY, REQUEST].into_iter();
+        internal.any(|name| is_at(words, 0, name) && allowed != Some(name))
+    }
+
     fn log_in(&mut self, credentials: &[Vec<u8>], secret: &str) -> Reply {
         let is_right = match credentials {
             [given] => is_secret(given, secret),
@@ -101,27 +128,6 @@ impl Access {
         self.is_authenticated = true;
         Reply::Ok
     }
-}
-
-/// Returns the sender.
-fn check_greeting(
-    words: &[Vec<u8>],
-    members: &Members,
-    own: Option<NodeId>,
-) -> Result<NodeId, String> {
-    let ([_, secret, from, to], Some(own)) = (words, own) else {
-        return Err("this is not a greeting between two nodes".to_owned());
-    };
-    if !is_secret(secret, members.secret.as_deref().unwrap_or_default()) {
-        return Err("the secrets differ; give every node the same `--secret-file`".to_owned());
-    }
-
-    let actual = describe(members, own);
-    let mut nodes = node_ids(members.addresses.len()).into_iter();
-    let sender = nodes.find(|node| *node != own && node.to_string().as_bytes() == from);
-    sender
-        .filter(|_| actual.as_bytes() == to)
-        .ok_or_else(|| format!("the node there is {actual}; give every node the same `--peers`"))
 }
 
 /// In `HELLO 3 AUTH user secret SETNAME name`, the two options can come in either order.
@@ -146,8 +152,8 @@ fn is_secret(given: &[u8], secret: &str) -> bool {
 mod tests {
     use super::*;
 
-    /// Sends a command to n0, whose secret is `key`. Returns the access that it has gained.
-    fn after(line: &str) -> (bool, Option<usize>) {
+    /// Sends a command to n0, whose secret is `key`. Returns whether that has admitted a client.
+    fn admits(line: &str) -> bool {
         let members = Members {
             program: "db".to_owned(),
             addresses: vec!["a".parse().unwrap(); 3],
@@ -160,9 +166,10 @@ mod tests {
         };
 
         admit(line);
-        let (may_read, may_send) = (admit("GET|x"), admit("faultline.message|1"));
-        assert_eq!(may_send, access.peer.is_some());
-        (may_read, access.peer.map(NodeId::index))
+        for name in [MESSAGE, STATUS, RELAY, REQUEST] {
+            assert!(!admit(&format!("{}|1", name.to_lowercase())));
+        }
+        admit("GET|x")
     }
 
     #[test]
@@ -173,7 +180,7 @@ mod tests {
             "HELLO|3|AUTH|default|key",
             "HELLO|2|SETNAME|auth|auth|default|key",
         ] {
-            assert_eq!(after(line), (true, None), "{line}");
+            assert!(admits(line), "{line}");
         }
         for line in [
             "AUTH",
@@ -185,24 +192,11 @@ mod tests {
             "HELLO|3",
             "HELLO|3|AUTH|key",
             "FAULTLINE.RELAY|1|1|GET|x",
+            "FAULTLINE.CHALLENGE",
+            "FAULTLINE.PROOF|1|n2|n0 of 3 in `db`|key",
+            "FAULTLINE.PEER|key|n2|n0 of 3 in `db`",
         ] {
-            assert_eq!(after(line), (false, None), "{line}");
-        }
-    }
-
-    #[test]
-    fn a_peer_needs_the_secret_and_the_same_view_of_the_cluster() {
-        let right = "FAULTLINE.PEER|key|n2|n0 of 3 in `db`";
-        assert_eq!(after(right), (true, Some(2)));
-        for (part, wrong) in [
-            ("key", ""),
-            ("n2", "n3"),
-            ("n2", "n0"),
-            ("n0", "n1"),
-            ("3", "9"),
-            ("db", "x"),
-        ] {
-            assert_eq!(after(&right.replace(part, wrong)), (false, None), "{wrong}");
+            assert!(!admits(line), "{line}");
         }
     }
 }

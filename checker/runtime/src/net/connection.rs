@@ -1,6 +1,6 @@
 //! A connection that a client or a peer has opened. Nothing here blocks.
 
-use std::io::{self, Read, Write};
+use std::io::{Read, Write};
 use std::net::Shutdown;
 use std::time::{Duration, Instant};
 
@@ -11,16 +11,19 @@ use simulator::{NodeId, secs};
 
 use super::about::About;
 use super::access::{Access, Admission, NO_AUTH};
-use super::decoder::{Decoder, Frame};
+use super::budget::{
+    Budget, NO_ROOM_FOR_COMMAND, NO_ROOM_FOR_READ, NO_ROOM_FOR_WRITE, SMALL, STALL_TIME,
+};
+use super::deadline::{BUSY, Pace, START_DEADLINE};
+use super::decoder::Frame;
+use super::handshake::Caller;
+use super::input::Input;
 use super::service::Service;
 use super::session::{Session, Step};
-use super::statistics::Statistics;
-use super::{Command, MESSAGE, STATUS, is_internal, release_if_idle, unless_blocked};
+use super::{Command, MESSAGE, release_if_idle, unless_blocked};
 use crate::Reply;
 use crate::system::SHORT_READ_DRAINS;
 
-/// When this many bytes wait for a client, its commands wait.
-const CLIENT_BACKLOG: usize = 64 << 10;
 /// How long a surplus connection has to show that it is a peer's, and how long a client has to read its last answer.
 const GRACE: Duration = secs(1);
 /// How long a connection can stay open without the secret, and how many bytes it can send.
@@ -37,12 +40,8 @@ pub enum Role {
     Client,
     /// It has not presented the secret yet, so it takes no client's place.
     Anonymous,
-    /// Another process of this run.
-    Peer,
-    /// A peer that has sent messages.
-    Link,
-    /// A peer that has asked for this node's status.
-    Probe,
+    /// Another process of this cluster, after its handshake.
+    Member(Caller),
     /// It came at this time, when there was no room for clients. Peers use the same port, and must still get in.
     Surplus(Instant),
 }
@@ -50,8 +49,9 @@ pub enum Role {
 #[derive(Clone, Copy, PartialEq)]
 enum State {
     Open,
-    /// A command waits for its answer. The next one waits, too: answers must keep their order.
-    Busy,
+    /// A request of this many bytes waits for its answer. The next command waits, too: answers
+    /// must keep their order.
+    Busy(usize),
     /// The last answer is queued.
     Closing,
     /// It was sent at this time. Closing the socket while bytes still arrive could make the client lose that answer.
@@ -62,36 +62,41 @@ enum State {
 pub struct Turn<'a> {
     pub about: &'a mut About,
     pub buffer: &'a mut [u8],
-    /// Whether there is memory for commands that have to wait.
-    pub reads_ahead: bool,
+    pub budget: Budget,
     /// How many more clients there is room for.
     pub vacancies: usize,
     pub commands: Vec<Command>,
 }
 
+/// The command that a connection is executing, or else its last one.
+#[derive(Clone, Copy)]
+struct Current {
+    /// Since when the client has waited for it.
+    since: Instant,
+    may_write: bool,
+}
+
 pub struct Connection {
     pub role: Role,
     access: Access,
-    opened: Instant,
-    /// How many bytes have arrived.
-    received: u64,
+    session: Session,
+    state: State,
+    current: Current,
+    /// A further request of the current command, which the next turn passes on.
+    follow_up: Option<Vec<String>>,
+    pace: Pace,
+    /// Whether a write has begun since the client last had all its replies.
+    has_written: bool,
+
     token: Token,
     stream: TcpStream,
-    state: State,
-    decoder: Decoder,
-    session: Session,
-    /// When the command that waits was passed on.
-    busy_since: Instant,
-    /// A further request of that command, which the next turn passes on.
-    follow_up: Option<Vec<String>>,
-    input: Vec<u8>,
-    /// How much of `input` has been decoded.
-    used: usize,
+    opened: Instant,
+    /// When it last began or finished sending a command, or read from its replies.
+    active: Instant,
+    input: Input,
     output: Vec<u8>,
-    /// Whether the socket may hold more bytes.
-    is_readable: bool,
-    /// Whether `input` may hold another command.
-    has_input: bool,
+    /// If the socket may hold more bytes: the earliest time at which they can have arrived.
+    readable_since: Option<Instant>,
     /// Whether the other side has closed it. No further event will say so.
     is_ending: bool,
     /// Whether all that it sent has been read.
@@ -99,185 +104,296 @@ pub struct Connection {
 }
 
 impl Connection {
-    pub fn new(token: Token, stream: TcpStream, role: Role, service: &Service) -> Connection {
+    pub fn new(
+        token: Token,
+        stream: TcpStream,
+        role: Role,
+        service: &Service,
+        opened: Instant,
+    ) -> Connection {
         Connection {
             role,
             access: Access::new(&service.members),
-            opened: Instant::now(),
-            received: 0,
+            session: Session::new(token.0 as u64, (service.new_dialog)()),
+            state: State::Open,
+            current: Current {
+                since: opened,
+                may_write: false,
+            },
+            follow_up: None,
+            pace: Pace::new(opened),
+            has_written: false,
             token,
             stream,
-            state: State::Open,
-            decoder: Decoder::default(),
-            session: Session::new(token.0 as u64, (service.new_dialog)()),
-            busy_since: Instant::now(),
-            follow_up: None,
-            input: Vec::new(),
-            used: 0,
+            opened,
+            active: Instant::now(),
+            input: Input::default(),
             output: Vec::new(),
-            is_readable: false,
-            has_input: false,
+            readable_since: Some(opened),
             is_ending: false,
             has_ended: false,
         }
     }
 
-    pub fn notice(&mut self, event: &Event) {
+    /// Takes an event that has happened at `earliest` or later.
+    pub fn notice(&mut self, event: &Event, earliest: Instant) {
         // On Windows, a read that would block causes another event for writing, so that alone must not cause a read.
-        if event.is_readable() || event.is_read_closed() || event.is_error() {
-            self.is_readable = !self.has_ended;
+        if !self.has_ended && (event.is_readable() || event.is_read_closed() || event.is_error()) {
+            self.readable_since.get_or_insert(earliest);
         }
         self.is_ending |= event.is_read_closed();
     }
 
     /// The node that sends its messages on this connection.
     pub fn sender(&self) -> Option<NodeId> {
-        self.access.peer.filter(|_| self.role == Role::Link)
+        match self.role {
+            Role::Member(Caller::Link(node)) => Some(node),
+            _ => None,
+        }
     }
 
-    /// The memory that its input takes.
-    pub fn buffered(&self) -> usize {
-        self.input.len()
+    fn is_member(&self) -> bool {
+        matches!(self.role, Role::Member(_))
     }
 
-    pub fn is_ready(&self, reads_ahead: bool) -> bool {
-        self.can_read(reads_ahead) || self.can_decode() || self.follow_up.is_some()
+    /// What it takes from the budget.
+    pub fn memory(&self) -> usize {
+        let request = match self.state {
+            _ if self.is_member() => return 0,
+            State::Busy(bytes) => bytes,
+            _ => 0,
+        };
+        self.input.memory() + self.session.memory() + request + self.output.capacity()
     }
 
-    fn can_read(&self, reads_ahead: bool) -> bool {
-        self.is_readable && (reads_ahead || !self.has_input)
+    pub fn is_ready(&self, budget: Budget) -> bool {
+        self.can_read(budget) || self.can_decode() || self.follow_up.is_some()
+    }
+
+    fn can_read(&self, budget: Budget) -> bool {
+        if self.readable_since.is_none() {
+            return false;
+        }
+        if self.input.may_hold_command {
+            return budget.is_ample();
+        }
+        !self.needs_reservation(budget) || budget.has_room_for_command()
+    }
+
+    fn needs_reservation(&self, budget: Budget) -> bool {
+        let is_large = self.input.waiting() + self.session.memory() > SMALL;
+        is_large && !budget.is_ample() && !self.input.has_reservation && !self.is_member()
     }
 
     fn can_decode(&self) -> bool {
-        self.has_input && self.state == State::Open && self.output.len() < CLIENT_BACKLOG
+        self.input.may_hold_command && self.state == State::Open && self.output.len() < SMALL
     }
 
-    /// Reads once, and takes commands until one has to wait. An error means that the connection is over.
-    pub fn take_turn(&mut self, turn: &mut Turn) -> io::Result<()> {
-        if self.can_read(turn.reads_ahead) {
-            let count = unless_blocked(self.stream.read(turn.buffer))?;
-            self.has_ended = count == Some(0);
-            self.is_readable = match count {
-                None | Some(0) => false,
-                Some(count) => count == turn.buffer.len() || self.is_ending || !SHORT_READ_DRAINS,
-            };
-            if let (Some(count), State::Open | State::Busy) = (count, self.state) {
-                self.input.extend_from_slice(&turn.buffer[..count]);
-                self.received += count as u64;
-                self.has_input = true;
-            }
+    /// Reads once, and takes commands until one has to wait.
+    pub fn take_turn(&mut self, turn: &mut Turn) {
+        let before = self.memory();
+        if self.can_read(turn.budget) {
+            self.read(turn);
         }
         if let Some(words) = self.follow_up.take() {
-            turn.commands
-                .push(self.command(words, self.busy_since.elapsed()));
+            turn.commands.push(self.command(words));
         }
         while self.can_decode() {
-            let mut rest = &self.input[self.used..];
-            let frame = self.decoder.next(&mut rest);
-            self.used = self.input.len() - rest.len();
-            self.has_input = !rest.is_empty();
-            match frame {
-                Ok(Some(frame)) => self.take(frame, turn),
-                Ok(None) => self.has_input = false,
+            match self.input.next() {
+                Ok(Some((frame, arrived))) => self.take(frame, arrived, turn),
+                Ok(None) => {}
                 Err(problem) => self.close(&Reply::error(problem)),
             }
         }
-        if self.used > self.input.len() / 2 {
-            self.input = self.input.split_off(std::mem::take(&mut self.used));
-        }
-        Ok(())
+        turn.budget.update(before, self.memory());
     }
 
-    fn take(&mut self, mut frame: Frame, turn: &mut Turn) {
+    fn read(&mut self, turn: &mut Turn) {
+        self.input.has_reservation |= self.needs_reservation(turn.budget);
+        let reads_freely = turn.budget.is_ample() || self.input.has_reservation || self.is_member();
+        let length = if reads_freely {
+            turn.buffer.len()
+        } else {
+            SMALL
+        };
+
+        let buffer = &mut turn.buffer[..length];
+        let arrived = self.readable_since.take();
+        let count = match unless_blocked(self.stream.read(buffer)) {
+            Ok(Some(count)) => count,
+            Ok(None) => return,
+            Err(_) => return self.abandon(),
+        };
+        self.has_ended = count == 0;
+        if !self.has_ended && (count == length || self.is_ending || !SHORT_READ_DRAINS) {
+            self.readable_since = arrived;
+        }
+
+        if let (Some(arrived), State::Open | State::Busy(_)) = (arrived, self.state) {
+            if self.input.waiting() == 0 {
+                self.active = Instant::now();
+            }
+            self.input.push(&buffer[..count], arrived);
+        }
+    }
+
+    fn take(&mut self, mut frame: Frame, arrived: Instant, turn: &mut Turn) {
+        self.active = Instant::now();
+        if !self.admit(&mut frame, turn) {
+            return;
+        }
+
+        let name = frame.iter().flatten().next();
+        self.current = Current {
+            since: self.pace.waiting_since(arrived, self.session.patience()),
+            may_write: name.is_some_and(|name| turn.about.service.may_write(name)),
+        };
+        match self.session.take(frame, turn.about) {
+            Step::Answer(bytes) => {
+                self.current.may_write = false;
+                self.reply(bytes, turn.about, turn.budget);
+            }
+            Step::Quit => self.close(&Reply::Ok),
+            Step::Pass(words) if words[0] == MESSAGE => turn.commands.push(self.command(words)),
+            Step::Pass(_) if self.is_for_clients() && self.is_too_late() => {
+                self.resume(&Reply::error(BUSY), turn.about, turn.budget);
+            }
+            Step::Pass(words) => {
+                self.state = State::Busy(words.iter().map(String::len).sum());
+                self.has_written |= self.current.may_write;
+                turn.commands.push(self.command(words));
+            }
+        }
+    }
+
+    fn is_too_late(&self) -> bool {
+        self.current.since.elapsed() > START_DEADLINE
+    }
+
+    /// Returns whether a command is to be executed. If not, it has had its reply.
+    fn admit(&mut self, frame: &mut Frame, turn: &mut Turn) -> bool {
         let mut unreadable = Vec::new();
         let words = frame.as_mut().unwrap_or(&mut unreadable);
-        let admission = self
-            .access
-            .admit(words, &turn.about.service.members, turn.about.node);
+        let about = &*turn.about;
+        let admission = self.access.admit(words, &about.service.members, about.node);
 
-        let name = words.first().map_or(&[][..], Vec::as_slice);
-        match self.role {
-            _ if !self.access.is_authenticated => {}
-            _ if name == MESSAGE.as_bytes() => self.role = Role::Link,
-            _ if name == STATUS.as_bytes() => self.role = Role::Probe,
-            _ if is_internal(name) => self.role = Role::Peer,
-            Role::Anonymous | Role::Surplus(_) => {
-                if turn.vacancies == 0 {
-                    return self.close(&Reply::error(FULL));
-                }
-                (self.role, turn.vacancies) = (Role::Client, turn.vacancies - 1);
+        if let Some(caller) = self.access.caller {
+            self.role = Role::Member(caller);
+            self.input.trust();
+        } else if self.access.is_client() && self.role != Role::Client {
+            if turn.vacancies == 0 {
+                self.close(&Reply::error(FULL));
+                return false;
             }
-            Role::Client | Role::Peer | Role::Link | Role::Probe => {}
+            (self.role, turn.vacancies) = (Role::Client, turn.vacancies - 1);
         }
+
         match admission {
-            Admission::Execute => {}
-            Admission::Reply(reply) => {
-                return self.reply(&reply.encode(), &mut turn.about.statistics);
-            }
-            Admission::Reject(reply) => return self.close(&reply),
+            Admission::Execute => return true,
+            Admission::Handshake(reply) => self.output.append(&mut reply.encode()),
+            Admission::Reply(reply) => self.reply(reply.encode(), turn.about, turn.budget),
+            Admission::Reject(reply) => self.close(&reply),
         }
-
-        match self.session.take(frame, turn.about) {
-            Step::Answer(bytes) => self.reply(&bytes, &mut turn.about.statistics),
-            Step::Quit => self.close(&Reply::Ok),
-            Step::Pass(words) => {
-                if words[0] != MESSAGE {
-                    self.state = State::Busy;
-                    self.busy_since = Instant::now();
-                }
-                turn.commands.push(self.command(words, Duration::ZERO));
-            }
-        }
+        false
     }
 
-    fn command(&self, words: Vec<String>, waited: Duration) -> Command {
+    fn command(&self, words: Vec<String>) -> Command {
         Command {
             client: self.token,
-            peer: self.access.peer,
+            peer: self.sender(),
             words,
-            has_greeted: self.session.has_greeted,
-            waited,
+            is_from_library: self.session.is_library(),
+            since: self.current.since,
         }
     }
 
     /// Queues the answer to the command that waits, unless it needs another request.
-    pub fn answer(&mut self, reply: &Reply, statistics: &mut Statistics) {
-        if self.state != State::Busy {
-            return;
+    pub fn answer(&mut self, reply: &Reply, about: &mut About, budget: &mut Budget) {
+        if let State::Busy(_) = self.state {
+            let before = self.memory();
+            self.resume(reply, about, *budget);
+            budget.update(before, self.memory());
         }
+    }
 
+    fn resume(&mut self, reply: &Reply, about: &mut About, budget: Budget) {
         self.state = State::Open;
         match self.session.resume(reply) {
             Step::Answer(bytes) => {
                 if self.is_for_clients() {
-                    statistics.count_request(self.busy_since.elapsed());
+                    about.statistics.count_request(self.current.since.elapsed());
                 }
-                self.reply(&bytes, statistics);
+                self.pace.on_reply(reply);
+                self.active = Instant::now();
+                self.reply(bytes, about, budget);
             }
             Step::Quit => self.close(&Reply::Ok),
-            Step::Pass(words) => (self.state, self.follow_up) = (State::Busy, Some(words)),
+            Step::Pass(words) => {
+                self.state = State::Busy(words.iter().map(String::len).sum());
+                self.follow_up = Some(words);
+            }
         }
     }
 
-    fn reply(&mut self, bytes: &[u8], statistics: &mut Statistics) {
-        if self.is_for_clients() {
-            statistics.count_reply(bytes);
+    fn reply(&mut self, mut bytes: Vec<u8>, about: &mut About, budget: Budget) {
+        if !self.is_member() && !budget.has_room_for_reply(bytes.len()) {
+            let error = if self.current.may_write {
+                NO_ROOM_FOR_WRITE
+            } else {
+                NO_ROOM_FOR_READ
+            };
+            bytes = Reply::error(error).encode();
         }
-        self.output.extend_from_slice(bytes);
+
+        if self.is_for_clients() {
+            about.statistics.count_reply(&bytes);
+        }
+        self.output.append(&mut bytes);
     }
 
     /// Whether its commands come from clients, directly or through a relay.
     fn is_for_clients(&self) -> bool {
-        self.access.peer.is_none() && self.role != Role::Probe
+        !self.is_member() || self.role == Role::Member(Caller::Relay)
+    }
+
+    /// Frees what a stalled client holds, as far as that leaves no write in doubt.
+    pub fn shed(&mut self, about: &mut About, budget: &mut Budget) {
+        let before = self.memory();
+        if self.state != State::Open || before <= SMALL || self.active.elapsed() < STALL_TIME {
+            return;
+        }
+
+        self.session.shed();
+        if self.output.len() >= SMALL && !self.has_written {
+            // An error cannot follow half of a reply.
+            self.output = Vec::new();
+            self.stop_executing();
+        } else if !self.input.may_hold_command
+            && self.input.waiting() + self.session.memory() > SMALL
+            && self.input.discard_command()
+            && let Step::Answer(bytes) = self.session.take(Err(NO_ROOM_FOR_COMMAND), about)
+        {
+            self.reply(bytes, about, *budget);
+        }
+        budget.update(before, self.memory());
     }
 
     /// Queues a last answer. No further command is carried out.
     pub fn close(&mut self, reply: &Reply) {
         if self.state == State::Open {
             self.output.append(&mut reply.encode());
-            (self.state, self.has_input) = (State::Closing, false);
-            (self.input, self.used) = (Vec::new(), 0);
+            self.stop_executing();
         }
+    }
+
+    fn stop_executing(&mut self) {
+        (self.state, self.input) = (State::Closing, Input::default());
+    }
+
+    /// The socket has failed. A request that is under way stays in the budget until it is answered.
+    fn abandon(&mut self) {
+        (self.input, self.output) = (Input::default(), Vec::new());
+        (self.readable_since, self.has_ended) = (None, true);
     }
 
     /// Hands as much output as possible to the kernel, and returns whether the connection is still needed.
@@ -286,31 +402,45 @@ impl Connection {
             self.close(&Reply::error(FULL));
         }
         if !self.access.is_authenticated
-            && (self.received > LOGIN_BYTES || self.opened.elapsed() > LOGIN_TIME)
+            && (self.input.received > LOGIN_BYTES || self.opened.elapsed() > LOGIN_TIME)
         {
             self.close(&Reply::error(NO_AUTH));
         }
-        // On Windows, only a write that would block causes an event when there is room again.
-        while !self.output.is_empty() {
-            match unless_blocked(self.stream.write(&self.output)) {
-                Ok(Some(count @ 1..)) => self.output.drain(..count),
-                Ok(_) => break,
-                Err(_) => return false,
-            };
-        }
-        release_if_idle(&mut self.output);
+        self.write();
 
+        let is_probe = self.role == Role::Member(Caller::Probe);
         match self.state {
-            _ if self.has_ended && matches!(self.role, Role::Peer | Role::Link) => false,
-            _ if self.role == Role::Probe && self.busy_since.elapsed() > PROBE_IDLE_TIME => false,
+            _ if self.has_ended && self.is_member() => false,
+            _ if is_probe && self.active.elapsed() > PROBE_IDLE_TIME => false,
             _ if !self.output.is_empty() => true,
-            State::Open => self.has_input || !self.has_ended,
-            State::Busy => true,
+            State::Open => self.input.may_hold_command || !self.has_ended,
+            State::Busy(_) => true,
             State::Closing => {
                 self.state = State::Closed(Instant::now());
                 self.stream.shutdown(Shutdown::Write).is_ok()
             }
             State::Closed(since) => !self.has_ended && since.elapsed() < GRACE,
+        }
+    }
+
+    fn write(&mut self) {
+        let was_held_up = self.output.len() >= SMALL;
+        // On Windows, only a write that would block causes an event when there is room again.
+        while !self.output.is_empty() {
+            match unless_blocked(self.stream.write(&self.output)) {
+                Ok(Some(count @ 1..)) => self.output.drain(..count),
+                Ok(_) => break,
+                Err(_) => return self.abandon(),
+            };
+            self.active = Instant::now();
+        }
+        release_if_idle(&mut self.output);
+
+        if was_held_up && self.output.len() < SMALL {
+            self.pace.on_client_ready();
+        }
+        if self.state == State::Open && self.output.is_empty() && self.input.waiting() == 0 {
+            self.has_written = false;
         }
     }
 }

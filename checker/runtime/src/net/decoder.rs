@@ -3,11 +3,13 @@
 //! A command that is too large is refused as soon as that shows, and its rest is skipped. Closing the connection instead would
 //! make clients send their whole pipeline again, including what has been carried out.
 
-use super::is_internal;
+use crate::wire::encoded_length;
 
-/// The maximum size of a key or value, in bytes. Nodes copy a value many times between two heartbeats.
-const LARGEST_WORD: usize = 4 << 20;
-const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
+/// The maximum size of a key or value as JSON, in bytes. Nodes copy a value many times between two
+/// heartbeats, and send it again every time that takes too long.
+pub const LARGEST_WORD: usize = 1 << 20;
+/// A conditional write has a key and two values.
+pub const LARGEST_COMMAND: usize = 3 * LARGEST_WORD;
 const MOST_WORDS: usize = 1 << 10;
 /// A message can hold a node's whole state.
 pub const LARGEST_MESSAGE: usize = 64 << 20;
@@ -16,7 +18,9 @@ const MESSAGE_TRAILER: usize = 80;
 /// A greater count or length is taken for garbage, and not skipped.
 const LARGEST_NUMBER: usize = 512 << 20;
 
-const TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 4 MiB";
+const WORD_TOO_LARGE: &str = "ERR the command is too large; a key or value can have at most 1 MiB \
+    as JSON, in which a quote or a control character takes 2 to 6 bytes";
+const TOO_LARGE: &str = "ERR the command is too large; it can have at most 3 MiB in all, as JSON";
 const TOO_MANY: &str = "ERR the command is too large; it can have at most 1024 words";
 const NOT_RESP: &str = "ERR expected an array of strings, as redis-cli sends it";
 const BAD_QUOTES: &str = "ERR in a plain line, quotes must enclose a whole word";
@@ -26,15 +30,20 @@ pub type Frame = Result<Vec<Vec<u8>>, &'static str>;
 
 #[derive(Default)]
 pub struct Decoder {
+    /// Whether the bytes come from a node, whose messages can be much larger than a command.
+    pub is_trusted: bool,
     words: Vec<Vec<u8>>,
     /// How many words of the current command are still to come.
     missing: usize,
+    /// The size of `words`, which for a client is that of their JSON.
     size: usize,
     is_refused: bool,
     /// How many bytes of a refused word are still to come.
     skip: usize,
     /// How many bytes of an unfinished line have been searched for its end.
     searched: usize,
+    /// Whether that line has been refused.
+    skips_line: bool,
 }
 
 impl Decoder {
@@ -46,6 +55,7 @@ impl Decoder {
             let before = rest.len();
             let frame = match rest.first() {
                 None => None,
+                Some(_) if self.skips_line => self.skip_line(rest),
                 Some(_) if self.missing > 0 => self.word(rest)?,
                 Some(b'*') => self.count(rest)?,
                 Some(_) => line(rest, &mut self.searched)?,
@@ -56,13 +66,54 @@ impl Decoder {
         }
     }
 
+    pub fn size(&self) -> usize {
+        self.size
+    }
+
+    /// Refuses the incomplete command that ends with `rest`. Returns how much of `rest` that has
+    /// consumed, or `None` if there is no such command, or if it has been refused before.
+    pub fn skip_command(&mut self, rest: &[u8]) -> Option<usize> {
+        if self.missing > 0 && !self.is_refused {
+            self.refuse();
+            return Some(0);
+        }
+
+        let is_line = self.missing == 0 && rest.first().is_some_and(|first| *first != b'*');
+        if !is_line {
+            return None;
+        }
+        (self.skips_line, self.searched) = (true, 0);
+        Some(rest.len())
+    }
+
+    fn refuse(&mut self) {
+        (self.words, self.size, self.is_refused) = (Vec::new(), 0, true);
+    }
+
+    fn skip_line(&mut self, rest: &mut &[u8]) -> Option<Frame> {
+        let end = rest.iter().position(|byte| *byte == b'\n');
+        *rest = &rest[end.map_or(rest.len(), |end| end + 1)..];
+        self.skips_line = end.is_none();
+        None
+    }
+
+    /// Checks that the command has room for a word of this size.
+    fn check_room(&self, size: usize) -> Result<(), &'static str> {
+        if !self.is_trusted {
+            return check_sizes(size, self.size + size);
+        }
+        let fits = self.size + size <= LARGEST_MESSAGE + MESSAGE_TRAILER;
+        fits.then_some(()).ok_or(TOO_LARGE)
+    }
+
     fn count(&mut self, rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
         let Some(count) = number(rest, b'*', TOO_MANY)? else {
             return Ok(None);
         };
         *self = Decoder {
             missing: count,
-            is_refused: count > MOST_WORDS,
+            is_refused: count > MOST_WORDS && !self.is_trusted,
+            is_trusted: self.is_trusted,
             ..Decoder::default()
         };
         Ok(self.is_refused.then_some(Err(TOO_MANY)))
@@ -70,30 +121,50 @@ impl Decoder {
 
     fn word(&mut self, rest: &mut &[u8]) -> Result<Option<Frame>, &'static str> {
         let mut after = *rest;
-        let Some(length) = number(&mut after, b'$', TOO_LARGE)? else {
+        let Some(length) = number(&mut after, b'$', WORD_TOO_LARGE)? else {
             return Ok(None);
         };
-        let fits = match self.words.first() {
-            Some(name) if is_internal(name) => {
-                self.size + length <= LARGEST_MESSAGE + MESSAGE_TRAILER
-            }
-            _ => length <= LARGEST_WORD && self.size + length <= LARGEST_COMMAND,
-        };
-        if self.is_refused || !fits {
+        let refusal = self.check_room(length).err();
+        if self.is_refused || refusal.is_some() {
+            let frame = refusal.filter(|_| !self.is_refused).map(Err);
             (*rest, self.skip) = (after, length + 2);
-            self.words.clear();
             self.missing -= 1;
-            let was_refused = std::mem::replace(&mut self.is_refused, true);
-            return Ok((!was_refused).then_some(Err(TOO_LARGE)));
+            self.refuse();
+            return Ok(frame);
         }
+
         let Some(word) = after.split_off(..length + 2) else {
             return Ok(None);
         };
         let word = word.strip_suffix(b"\r\n").ok_or(NOT_RESP)?;
+        (*rest, self.missing) = (after, self.missing - 1);
+        let size = if self.is_trusted {
+            length
+        } else {
+            encoded_length(word)
+        };
+        if let Err(refusal) = self.check_room(size) {
+            self.refuse();
+            return Ok(Some(Err(refusal)));
+        }
+
         self.words.push(word.to_vec());
-        (*rest, self.size) = (after, self.size + length);
-        self.missing -= 1;
-        Ok((self.missing == 0).then(|| Ok(std::mem::take(&mut self.words))))
+        self.size += size;
+        if self.missing > 0 {
+            return Ok(None);
+        }
+        self.size = 0;
+        Ok(Some(Ok(std::mem::take(&mut self.words))))
+    }
+}
+
+fn check_sizes(word: usize, command: usize) -> Result<(), &'static str> {
+    if word > LARGEST_WORD {
+        Err(WORD_TOO_LARGE)
+    } else if command > LARGEST_COMMAND {
+        Err(TOO_LARGE)
+    } else {
+        Ok(())
     }
 }
 
@@ -154,12 +225,12 @@ fn line(rest: &mut &[u8], searched: &mut usize) -> Result<Option<Frame>, &'stati
 }
 
 fn split(mut text: &[u8]) -> Frame {
-    let mut words = Vec::new();
+    let (mut words, mut total) = (Vec::new(), 0);
     while !text.is_empty() {
         let word = take_word(&mut text).ok_or(BAD_QUOTES)?;
-        if word.len() > LARGEST_WORD {
-            return Err(TOO_LARGE);
-        }
+        let size = encoded_length(&word);
+        total += size;
+        check_sizes(size, total)?;
         if words.len() == MOST_WORDS {
             return Err(TOO_MANY);
         }
@@ -251,7 +322,7 @@ mod tests {
         ];
         let expected = [
             "SET||a\r\nb",
-            TOO_LARGE,
+            WORD_TOO_LARGE,
             TOO_MANY,
             "set|x|it's 5|",
             "SET|x|5\n",
@@ -264,6 +335,23 @@ mod tests {
     }
 
     #[test]
+    fn the_limits_count_json_and_the_error_names_the_one_that_is_exceeded() {
+        let largest = "v".repeat(LARGEST_WORD);
+        let escaped = "\u{1}".repeat(LARGEST_WORD / 6 + 1);
+        for (words, expected) in [
+            (["SET", "x", &largest, ""], format!("SET|x|{largest}|")),
+            (["SET", "x", &escaped, "y"], WORD_TOO_LARGE.to_owned()),
+            (["SET", &largest, &largest, &largest], TOO_LARGE.to_owned()),
+        ] {
+            let bytes = [encode(&words), encode(&["PING"])].concat();
+            assert!(decode(&bytes, 1 << 16) == [&expected, "PING"]);
+        }
+
+        let line = format!("SET x {escaped}\n");
+        assert_eq!(decode(line.as_bytes(), 1 << 16), [WORD_TOO_LARGE]);
+    }
+
+    #[test]
     fn garbage_and_what_a_browser_sends_end_the_connection() {
         let wrong: [(&[u8], &str); 10] = [
             (b"POST / HTTP/1.1\r\n\r\nSET x 5\r\n", NOT_RESP),
@@ -273,7 +361,7 @@ mod tests {
             (b"*1\r\n$1\r\nabc", NOT_RESP),
             (&[b'*'; 30], NOT_RESP),
             (b"*1099511627776\r\n", TOO_MANY),
-            (b"*1\r\n$18446744073709551615\r\n", TOO_LARGE),
+            (b"*1\r\n$18446744073709551615\r\n", WORD_TOO_LARGE),
             (&vec![b'a'; LARGEST_COMMAND], TOO_LARGE),
             (&vec![b' '; LARGEST_COMMAND], TOO_LARGE),
         ];

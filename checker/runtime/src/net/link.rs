@@ -9,11 +9,12 @@ use std::{mem, net, thread};
 
 use mio::net::TcpStream;
 use mio::{Interest, Registry, Token, Waker};
-use simulator::{Time, ms, secs};
+use simulator::{NodeId, Time, ms, secs};
 
+use super::handshake::{self, Caller};
 use super::{release_if_idle, unless_blocked};
-use crate::members::Address;
-use crate::resp;
+use crate::members::{Address, Members};
+use crate::resp::{self, Client};
 
 /// When this many bytes wait for a peer, messages to it are lost.
 const PEER_BACKLOG: usize = 1 << 20;
@@ -25,13 +26,14 @@ const PING_EVERY: Duration = secs(1);
 /// During a partition, TCP retransmits less and less often, so it can notice the end minutes late.
 /// A link therefore starts over when a ping has had no reply for this long.
 const PING_TIMEOUT: Duration = secs(5);
-/// A peer replies only to greetings and pings.
+/// A peer replies only to pings.
 const LONGEST_REPLY: usize = 1 << 10;
 
 pub struct Link {
-    address: Address,
+    members: Arc<Members>,
+    from: NodeId,
+    to: NodeId,
     is_remote: bool,
-    greeting: Vec<u8>,
     token: Token,
     state: State,
     output: Vec<u8>,
@@ -42,7 +44,7 @@ pub struct Link {
 
 enum State {
     Closed,
-    /// Looking up a name blocks, so a thread connects.
+    /// Looking up a name blocks, so a thread connects and shakes hands.
     Connecting(Receiver<io::Result<net::TcpStream>>),
     Open(Open),
 }
@@ -56,11 +58,12 @@ struct Open {
 }
 
 impl Link {
-    pub fn new(address: Address, greeting: Vec<u8>, token: Token) -> Link {
+    pub fn new(members: &Arc<Members>, from: NodeId, to: NodeId, token: Token) -> Link {
         Link {
-            is_remote: !address.is_loopback(),
-            address,
-            greeting,
+            members: Arc::clone(members),
+            from,
+            to,
+            is_remote: !members.addresses[to.index()].is_loopback(),
             token,
             state: State::Closed,
             output: Vec::new(),
@@ -110,20 +113,20 @@ impl Link {
 
     fn connect(&mut self, waker: Arc<Waker>) -> io::Result<()> {
         let pause = if self.has_failed {
-            retry_pause(&self.address)
+            retry_pause(&self.members.addresses[self.to.index()])
         } else {
             Duration::ZERO
         };
-        let address = self.address.clone();
+        let (members, caller, to) = (Arc::clone(&self.members), Caller::Link(self.from), self.to);
         let (sender, result) = channel();
         thread::Builder::new().spawn(move || {
             thread::sleep(pause);
+            let client = handshake::connect(&members, caller, to, CONNECT_TIMEOUT);
             // These fail only if the node has stopped.
-            let _ = (sender.send(address.connect(CONNECT_TIMEOUT)), waker.wake());
+            let _ = (sender.send(client.map(Client::into_stream)), waker.wake());
         })?;
 
         self.state = State::Connecting(result);
-        self.output.clone_from(&self.greeting);
         Ok(())
     }
 
@@ -159,9 +162,8 @@ impl Open {
         registry.register(&mut stream, token, Interest::READABLE | Interest::WRITABLE)?;
         Ok(Open {
             stream,
-            // The greeting counts as the first ping.
             last_ping: Instant::now(),
-            awaits_reply: true,
+            awaits_reply: false,
             was_blocked: false,
         })
     }
@@ -190,7 +192,7 @@ impl Open {
         Ok(())
     }
 
-    /// Returns whether a reply has arrived. A peer that rejects the greeting closes the connection.
+    /// Returns whether a reply has arrived.
     fn read(&mut self) -> io::Result<bool> {
         let (mut buffer, mut has_reply) = ([0; LONGEST_REPLY], false);
         while let Some(count) = unless_blocked(self.stream.read(&mut buffer))? {

@@ -2,10 +2,14 @@
 
 mod about;
 mod access;
+mod budget;
 mod command_table;
 mod connection;
+mod deadline;
 mod decoder;
+pub mod handshake;
 mod health;
+mod input;
 mod link;
 pub(crate) mod probe;
 pub mod proxy;
@@ -17,13 +21,14 @@ mod sockets;
 mod statistics;
 
 use std::io::{self, ErrorKind};
-use std::time::Duration;
+use std::time::Instant;
 
 use mio::Token;
-use simulator::{NodeId, secs};
+use simulator::NodeId;
 
 pub(crate) use self::about::RebuildReport;
 pub use self::about::Size;
+pub(crate) use self::deadline::{BUSY, REPLY_DEADLINE, START_DEADLINE, timeout};
 pub use self::decoder::LARGEST_MESSAGE;
 pub(crate) use self::health::Health;
 pub use self::relay::{Errand, RELAY};
@@ -34,20 +39,11 @@ use crate::Reply;
 /// The first word of a message between nodes. It is the only command without an answer.
 pub const MESSAGE: &str = "FAULTLINE.MESSAGE";
 
-/// The first word of the command with which a node introduces itself to a peer.
-const GREETING: &str = "FAULTLINE.PEER";
-
 /// The command with which a probe asks a node about its data folder.
 pub(crate) const STATUS: &str = "FAULTLINE.STATUS";
 
 /// How much memory an empty output buffer keeps, in bytes.
 const IDLE_BUFFER: usize = 16 << 10;
-
-/// How long a client library waits for an answer. After five seconds, redis-py would send its command a second time.
-pub const LIBRARY_DEADLINE: Duration = secs(4);
-
-/// The refusal of a command that has waited too long for its turn.
-pub const BUSY: &str = "BUSY too many commands are waiting; this one had no effect";
 
 const NO_PASSWORD: &str = "ERR there are no passwords; connect without one";
 
@@ -58,19 +54,10 @@ pub struct Command {
     pub peer: Option<NodeId>,
     /// There is at least one, and the first is in upper case.
     pub words: Vec<String>,
-    /// Whether the client has said `HELLO`, as libraries do. Most of them cannot follow `MOVED`.
-    pub has_greeted: bool,
-    /// How long the client has already waited for earlier requests of the same command.
-    pub waited: Duration,
-}
-
-/// The answer to a command whose outcome is still unknown after this long.
-pub fn timeout(after: Duration, note: Option<&str>) -> Reply {
-    let note = note.map(|note| format!(" ({note})")).unwrap_or_default();
-    Reply::Error(format!(
-        "TIMEOUT no response in {} seconds; the command may still take effect{note}",
-        after.as_secs()
-    ))
+    /// Most libraries cannot follow `MOVED`.
+    pub is_from_library: bool,
+    /// Since when the client has waited for it.
+    pub since: Instant,
 }
 
 /// The reply to a command that the contract does not accept.
@@ -101,9 +88,7 @@ pub fn unsupported(words: &[&str], commands: &[&str], examples: &[&str]) -> Repl
 
 /// Whether a command with this name comes from this program, and not from a client.
 fn is_internal(name: &[u8]) -> bool {
-    [MESSAGE, RELAY, GREETING, STATUS]
-        .map(str::as_bytes)
-        .contains(&name)
+    [MESSAGE, RELAY, STATUS].map(str::as_bytes).contains(&name)
 }
 
 /// Frees a large buffer once it is empty. Shrinking it in place would fragment the heap.

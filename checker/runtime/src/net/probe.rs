@@ -11,7 +11,7 @@ use mio::Waker;
 use simulator::{NodeId, ms, secs};
 
 use super::STATUS;
-use super::access::greeting;
+use super::handshake::{self, Caller};
 use super::link::retry_pause;
 use crate::Reply;
 use crate::members::{Members, node_ids};
@@ -21,7 +21,6 @@ use crate::resp::Client;
 const PROBE_EVERY: Duration = ms(500);
 const PROBE_TIMEOUT: Duration = secs(2);
 
-/// Another kind of server may quote the greeting, and with it the secret, so its reply is not shown.
 const NOT_A_NODE: &str = "the server there is not a node";
 
 struct Probe {
@@ -104,45 +103,16 @@ impl Probe {
     }
 
     fn ask(&mut self) -> io::Result<Outcome> {
-        let is_new = self.client.is_none();
         let mut client = match self.client.take() {
             Some(client) => client,
-            None => self.connect()?,
+            None => handshake::connect(&self.members, Caller::Probe, self.peer, PROBE_TIMEOUT)?,
         };
 
-        let outcome = match client.exchange(&[STATUS.to_owned()], PROBE_TIMEOUT)? {
-            Reply::Text(Some(json)) => Outcome::Status(serde_json::from_str(&json)?),
-            Reply::Error(_) => Outcome::NoStatus,
-            _ => return Err(ErrorKind::InvalidData.into()),
+        let Reply::Text(Some(json)) = client.exchange(&[STATUS], PROBE_TIMEOUT, u64::MAX)? else {
+            return Err(ErrorKind::InvalidData.into());
         };
-        match &outcome {
-            // Release 0.1.5 keeps only one connection per peer, and the link needs that one.
-            Outcome::NoStatus if is_new => {
-                drop(client);
-                self.client = Client::to_member(&self.members, self.peer, PROBE_TIMEOUT).ok();
-            }
-            Outcome::Status(status) if status.node != self.peer => {
-                return Err(ErrorKind::InvalidData.into());
-            }
-            _ => self.client = Some(client),
-        }
-        Ok(outcome)
-    }
-
-    fn connect(&self) -> io::Result<Client> {
-        let Some((own, _)) = self.own else {
-            return Client::to_member(&self.members, self.peer, PROBE_TIMEOUT);
-        };
-
-        let address = &self.members.addresses[self.peer.index()];
-        // A timeout here does not show that a process is listening.
-        let mut client = Client::over(address.connect(PROBE_TIMEOUT).map_err(io::Error::other)?);
-        match client.exchange(&greeting(&self.members, own, self.peer), PROBE_TIMEOUT)? {
-            Reply::Ok => Ok(client),
-            Reply::Error(error) => Err(io::Error::other(
-                error.strip_prefix("REJECTED ").unwrap_or(NOT_A_NODE),
-            )),
-            _ => Err(ErrorKind::InvalidData.into()),
-        }
+        let status = serde_json::from_str(&json)?;
+        self.client = Some(client);
+        Ok(Outcome::Status(status))
     }
 }

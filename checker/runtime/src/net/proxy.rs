@@ -1,12 +1,11 @@
 //! A port that outlives every node, for clients that know only one address. It is a thread of the supervisor.
 
 use std::net::Ipv4Addr;
-use std::time::Instant;
 use std::{io, thread};
 
 use simulator::ms;
 
-use super::{Command, Errand, LIBRARY_DEADLINE, Service, Sockets, probe};
+use super::{Command, Errand, Service, Sockets, probe};
 use crate::membership::Outcome;
 
 /// How far the proxy's port is from the first node's. The port after the nodes' may be meant for another run.
@@ -34,7 +33,7 @@ pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Resu
             for Command {
                 client,
                 words,
-                waited,
+                since,
                 ..
             } in sockets.receive(ms(100))
             {
@@ -44,7 +43,7 @@ pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Resu
                     is_stale_read: (service.is_stale_read)(&words),
                     words,
                     node: None,
-                    deadline: Instant::now() + LIBRARY_DEADLINE.saturating_sub(waited),
+                    since,
                 });
             }
             sockets.flush();

@@ -3,11 +3,11 @@
 //! A command goes to another node only if it certainly had no effect so far, or if it is safe to repeat.
 //!
 //! If another node must execute a command, a node replies with `MOVED`, or relays the command if
-//! the client has sent `HELLO`. The proxy always relays. If a response is lost, the relay retries
+//! the client is a library. The proxy always relays. If a response is lost, the relay retries
 //! only reads and requests that have an id from `Contract::once`. Otherwise, it replies `UNKNOWN`
 //! or `TIMEOUT`.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
@@ -16,9 +16,9 @@ use std::time::{Duration, Instant};
 use mio::{Token, Waker};
 use simulator::{NodeId, ms, secs};
 
-use super::connection::FULL;
+use super::deadline::{BUSY, REPLY_DEADLINE, START_DEADLINE, timeout};
+use super::handshake::{self, Caller};
 use super::service::Service;
-use super::{BUSY, LIBRARY_DEADLINE, timeout};
 use crate::Reply;
 use crate::dialog::REQUEST;
 use crate::ids::new_session;
@@ -33,12 +33,14 @@ const COURIERS: usize = 8;
 const STALE_READ_COURIERS: usize = 8;
 /// How long a node has to answer a command that another node could be asked instead.
 const PATIENCE: Duration = secs(1);
+/// A node that is paused accepts a connection, but does not shake hands.
+const CONNECT_TIMEOUT: Duration = ms(500);
 /// The pause between attempts, while the nodes elect a leader.
 const PAUSE: Duration = ms(20);
 
 const UNKNOWN: &str =
     "UNKNOWN the node failed before it replied; the command may or may not take effect";
-const DOWN: &str = "CLUSTERDOWN no node could accept the command; it had no effect";
+const DOWN: &str = "BUSY no node could accept the command; it had no effect";
 
 /// A command to relay.
 pub struct Errand {
@@ -49,7 +51,8 @@ pub struct Errand {
     /// Whether a second copy with the same session and number has no further effect.
     pub is_repeatable: bool,
     pub is_stale_read: bool,
-    pub deadline: Instant,
+    /// Since when the client has waited for it.
+    pub since: Instant,
 }
 
 pub struct Relay {
@@ -59,13 +62,19 @@ pub struct Relay {
 
 struct Pool {
     errands: VecDeque<Errand>,
+    /// The clients that wait for a courier, and since when, by the number of its trip. A courier
+    /// can be late, for example while it looks up a name.
+    trips: BTreeMap<u64, (Token, Instant)>,
+    last_trip: u64,
+    timeout_note: Option<&'static str>,
     /// The last one is used first, so that the nodes have to remember few sessions.
     idle: Vec<Courier>,
     back: (Sender<Return>, Receiver<Return>),
     waker: Arc<Waker>,
 }
 
-type Return = (Courier, Token, Reply);
+/// With the number of its trip.
+type Return = (Courier, u64, Reply);
 
 /// Relays one command at a time, in a session of its own.
 struct Courier {
@@ -112,6 +121,9 @@ impl Pool {
     fn new(couriers: usize, service: &Service, waker: Arc<Waker>) -> Pool {
         Pool {
             errands: VecDeque::new(),
+            trips: BTreeMap::new(),
+            last_trip: 0,
+            timeout_note: service.timeout_note,
             idle: (0..couriers)
                 .map(|_| Courier::new(service.clone()))
                 .collect(),
@@ -127,27 +139,38 @@ impl Pool {
 
     fn advance(&mut self) -> Vec<(Token, Reply)> {
         let mut answers = Vec::new();
-        for (courier, client, reply) in self.back.1.try_iter() {
+        for (courier, trip, reply) in self.back.1.try_iter() {
             self.idle.iter_mut().for_each(|it| it.node = courier.node);
             self.idle.push(courier);
-            answers.push((client, reply));
+            answers.extend(self.trips.remove(&trip).map(|(client, _)| (client, reply)));
+        }
+
+        let is_late = |_: &u64, (_, since): &mut (Token, Instant)| since.elapsed() > REPLY_DEADLINE;
+        for (_, (client, _)) in self.trips.extract_if(.., is_late) {
+            answers.push((client, timeout(self.timeout_note)));
         }
         self.errands.retain(|errand| {
-            let has_time = Instant::now() + PATIENCE / 2 < errand.deadline;
+            let has_time = errand.since.elapsed() < START_DEADLINE;
             answers.extend((!has_time).then(|| (errand.client, Reply::error(BUSY))));
             has_time
         });
+
         while !self.idle.is_empty()
             && let Some(errand) = self.errands.pop_front()
             && let Some(mut courier) = self.idle.pop()
         {
+            self.last_trip += 1;
+            let (trip, client, since) = (self.last_trip, errand.client, errand.since);
             let (back, waker) = (self.back.0.clone(), Arc::clone(&self.waker));
-            let (client, service) = (errand.client, courier.service.clone());
+            let service = courier.service.clone();
             let started = thread::Builder::new().spawn(move || {
                 let reply = courier.carry(&errand);
-                let _ = (back.send((courier, client, reply)), waker.wake());
+                let _ = (back.send((courier, trip, reply)), waker.wake());
             });
-            if started.is_err() {
+
+            if started.is_ok() {
+                self.trips.insert(trip, (client, since));
+            } else {
                 self.idle.push(Courier::new(service));
                 answers.push((client, Reply::error(BUSY)));
             }
@@ -187,9 +210,9 @@ impl Courier {
             self.number.to_string(),
         ];
         let words = [&head, &errand.words[..]].concat();
-        let left = || errand.deadline.saturating_duration_since(Instant::now());
+        let left = || (errand.since + REPLY_DEADLINE).saturating_duration_since(Instant::now());
         let (mut is_in_doubt, mut pause) = (false, Duration::ZERO);
-        while left() > PAUSE {
+        while left() > REPLY_DEADLINE - START_DEADLINE {
             let patience = match errand.is_repeatable {
                 true => left().min(PATIENCE),
                 false => left(),
@@ -209,7 +232,7 @@ impl Courier {
             thread::sleep(std::mem::replace(&mut pause, PAUSE));
         }
         match is_in_doubt {
-            true => timeout(LIBRARY_DEADLINE, self.service.timeout_note),
+            true => timeout(self.service.timeout_note),
             false => Reply::error(DOWN),
         }
     }
@@ -221,13 +244,16 @@ impl Courier {
         );
         let members = &self.service.members;
         let open = slot.take().filter(Client::is_open);
-        let Some(mut client) =
-            open.or_else(|| Client::to_member(members, self.node, patience.min(PATIENCE)).ok())
-        else {
+        let connect = || handshake::connect(members, Caller::Relay, self.node, CONNECT_TIMEOUT);
+        let Ok(mut client) = open.map_or_else(connect, Ok) else {
             return Attempt::NoEffect;
         };
-        let Ok(reply) = client.exchange(words, end.saturating_duration_since(Instant::now()))
-        else {
+        let left = end.saturating_duration_since(Instant::now());
+        if left.is_zero() {
+            return Attempt::NoEffect;
+        }
+
+        let Ok(reply) = client.exchange(words, left, u64::MAX) else {
             return Attempt::Unknown;
         };
         *slot = Some(client);
@@ -239,7 +265,7 @@ impl Courier {
         match (error.split(' ').next(), named) {
             (Some("MOVED"), Some(node)) => Attempt::Moved(NodeId::new(node)),
             (Some("TIMEOUT"), _) => Attempt::Unknown,
-            _ if error == FULL || error == BUSY => Attempt::NoEffect,
+            (Some("BUSY"), _) => Attempt::NoEffect,
             _ => Attempt::Answered(reply),
         }
     }
@@ -251,6 +277,23 @@ mod tests {
     use std::net::TcpListener;
 
     use super::*;
+    use crate::net::access::{Access, Admission};
+    use crate::net::decoder::Decoder;
+
+    /// Plays the listener's part, as one of three nodes.
+    fn shake_hands(stream: &mut std::net::TcpStream, node: NodeId) {
+        let members = Service::at(&[1, 2, 3]).members;
+        let (mut access, mut bytes) = (Access::new(&members), [0; 200]);
+        while access.caller.is_none() {
+            let count = stream.read(&mut bytes).unwrap();
+            let frame = Decoder::default().next(&mut &bytes[..count]);
+            let mut words = frame.unwrap().unwrap().unwrap();
+            let Admission::Handshake(reply) = access.admit(&mut words, &members, Some(node)) else {
+                panic!("the handshake has failed");
+            };
+            stream.write_all(&reply.encode()).unwrap();
+        }
+    }
 
     /// Relays a command to nodes that give these answers in turn, or hang up if there is none. Other nodes are down. Returns
     /// the answer, and how many copies of the command arrived.
@@ -274,9 +317,10 @@ mod tests {
             let listener = TcpListener::bind("127.0.0.1:0").unwrap();
             ports[*node] = listener.local_addr().unwrap().port();
             let answer = answer.replace("n2", &format!("127.0.0.1:{}", ports[2]));
-            let seen = seen.clone();
+            let (seen, node) = (seen.clone(), NodeId::new(*node));
             thread::spawn(move || {
                 let (mut stream, mut bytes) = (listener.accept().unwrap().0, [0; 200]);
+                shake_hands(&mut stream, node);
                 let count = stream.read(&mut bytes).unwrap();
                 seen.send(bytes[..count].to_vec()).unwrap();
                 stream.write_all(answer.as_bytes()).unwrap();
@@ -291,12 +335,11 @@ mod tests {
             node: None,
             is_repeatable,
             is_stale_read: false,
-            deadline: Instant::now()
-                + if script.is_empty() {
-                    ms(100)
-                } else {
-                    secs(600)
-                },
+            since: if script.is_empty() {
+                Instant::now() - START_DEADLINE + ms(100)
+            } else {
+                Instant::now() + secs(600)
+            },
         });
         let copies: Vec<_> = copies.try_iter().collect();
         assert!(copies.iter().all(|copy| *copy == copies[0]), "{copies:?}");

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use simulator::Node;
 
 use crate::Contract;
-use crate::contract::is_stale_read;
+use crate::contract::{is_stale_read, read_names};
 use crate::dialog::{AsJson, JsonDialog};
 use crate::members::Members;
 use crate::membership::Together;
@@ -15,6 +15,8 @@ pub struct Service {
     pub members: Arc<Members>,
     /// A line for each command of the contract, which begins with its name.
     pub commands: &'static [&'static str],
+    /// The names of the commands that change nothing.
+    reads: Vec<&'static str>,
     pub timeout_note: Option<&'static str>,
     pub(crate) is_replaceable: bool,
     pub(crate) together: Together,
@@ -37,9 +39,15 @@ impl Service {
             is_replaceable: C::REPLACEABLE,
             is_stale_read: is_stale_read::<C>,
             commands: C::COMMANDS,
+            reads: read_names::<C>().collect(),
             timeout_note: C::TIMEOUT_NOTE,
             new_dialog: || Some(Box::new(AsJson(C::dialog()?))),
         }
+    }
+
+    pub(super) fn may_write(&self, name: &[u8]) -> bool {
+        let mut reads = self.reads.iter();
+        !reads.any(|read| name.eq_ignore_ascii_case(read.as_bytes()))
     }
 }
 
@@ -54,6 +62,7 @@ impl Service {
                 ..Members::default()
             }),
             commands: &[],
+            reads: Vec::new(),
             timeout_note: None,
             is_replaceable: false,
             together: Together::never(ports.len()),

@@ -1,6 +1,8 @@
 //! The commands that are about a connection, and never reach the learner's node: handshakes and transactions.
 
 use super::about::{About, LAST_SLOT, VERSION};
+use super::budget::SMALL;
+use super::deadline::Patience;
 use super::decoder::Frame;
 use super::{NO_PASSWORD, command_table, is_internal};
 use crate::Reply;
@@ -11,6 +13,9 @@ use crate::resp::{array, bulk};
 /// The settings of Redis that have a true value here. redis-benchmark warns without the first two.
 const SETTINGS: [(&str, &str); 3] = [("save", ""), ("appendonly", "yes"), ("databases", "1")];
 
+const LONGEST_NAME: usize = 1 << 10;
+
+const NAME_TOO_LONG: &str = "ERR a client's name can have at most 1024 bytes";
 const HELLO_USAGE: &str = "ERR use HELLO [2 | 3] [AUTH default secret] [SETNAME name]";
 const NOT_ATOMIC: &str = "ERR the nodes cannot execute several commands atomically, so none of these \
     had any effect; use a pipeline without MULTI (in redis-py, transaction=False)";
@@ -39,7 +44,8 @@ enum Transaction {
 
 #[derive(Default)]
 pub struct Session {
-    pub has_greeted: bool,
+    /// Present if the client is a library, which shows by its `HELLO` or `CLIENT SETINFO`.
+    library: Option<Patience>,
     id: u64,
     name: Option<String>,
     speaks_resp3: bool,
@@ -57,6 +63,30 @@ impl Session {
             id,
             dialog,
             ..Session::default()
+        }
+    }
+
+    pub fn is_library(&self) -> bool {
+        self.library.is_some()
+    }
+
+    pub fn patience(&self) -> Patience {
+        self.library.unwrap_or(Patience::PerReply)
+    }
+
+    /// The bytes of its unfinished transaction.
+    pub fn memory(&self) -> usize {
+        let queued = match &self.transaction {
+            Transaction::Holds(words) => words.iter().map(Vec::len).sum(),
+            _ => 0,
+        };
+        queued + self.dialog.as_ref().map_or(0, |dialog| dialog.memory())
+    }
+
+    /// Frees a large queued command, which aborts its transaction.
+    pub fn shed(&mut self) {
+        if matches!(self.transaction, Transaction::Holds(_)) && self.memory() > SMALL {
+            self.transaction = Transaction::Refused;
         }
     }
 
@@ -194,11 +224,13 @@ impl Session {
             }
             ("INFO", sections) => Reply::text(about.info(sections)),
             ("PING", []) => return Some(b"+PONG\r\n".into()),
-            ("CLIENT", [what, _, _]) if is(what, "SETINFO") => Reply::Ok,
-            ("CLIENT", [what, name]) if is(what, "SETNAME") => {
-                self.name = Some(name.clone());
+            ("CLIENT", [what, attribute, value]) if is(what, "SETINFO") => {
+                if is(attribute, "LIB-NAME") {
+                    self.library = Some(patience_of(value));
+                }
                 Reply::Ok
             }
+            ("CLIENT", [what, name]) if is(what, "SETNAME") => self.set_name(name),
             ("CLIENT", [what]) if is(what, "GETNAME") => Reply::Text(self.name.clone()),
             ("CLIENT", [what]) if is(what, "ID") => Reply::Integer(self.id),
             ("SELECT", [database]) if database == "0" => Reply::Ok,
@@ -217,6 +249,14 @@ impl Session {
         Some(self.plain(&reply))
     }
 
+    fn set_name(&mut self, name: &str) -> Reply {
+        if name.len() > LONGEST_NAME {
+            return Reply::error(NAME_TOO_LONG);
+        }
+        self.name = Some(name.to_owned());
+        Reply::Ok
+    }
+
     fn hello(&mut self, arguments: &[String]) -> Vec<u8> {
         let speaks_resp3 = match arguments.first().map(String::as_str) {
             None => self.speaks_resp3,
@@ -227,14 +267,18 @@ impl Session {
         match arguments {
             [] | [_] => {}
             [_, option, name] if option.eq_ignore_ascii_case("SETNAME") => {
-                self.name = Some(name.clone());
+                if let error @ Reply::Error(_) = self.set_name(name) {
+                    return error.encode();
+                }
             }
             [_, option, _, _, ..] if option.eq_ignore_ascii_case("AUTH") => {
                 return Reply::error(NO_PASSWORD).encode();
             }
             _ => return Reply::error(HELLO_USAGE).encode(),
         }
-        (self.has_greeted, self.speaks_resp3) = (true, speaks_resp3);
+        self.speaks_resp3 = speaks_resp3;
+        // A library that does not give its name could be go-redis.
+        self.library.get_or_insert(Patience::PerPipeline);
         self.map([
             ("server", bulk("faultline")),
             ("version", bulk(VERSION)),
@@ -299,6 +343,15 @@ impl Session {
             .into_iter()
             .flat_map(|(key, value)| [bulk(key), value]);
         head.bytes().chain(items.flatten()).collect()
+    }
+}
+
+/// go-redis sends a whole pipeline again unless it has all the replies in time.
+fn patience_of(library: &str) -> Patience {
+    if library.starts_with("go-redis") {
+        Patience::PerPipeline
+    } else {
+        Patience::PerReply
     }
 }
 
@@ -415,6 +468,25 @@ mod tests {
              *14 id #8 port :8 ip 127.0.0.1 endpoint 127.0.0.1 role master replication-offset :0 health online \
              *14 id #7 port :7 ip 127.0.0.1 endpoint 127.0.0.1 role replica replication-offset :0 health online"
         );
+    }
+
+    #[test]
+    fn a_library_shows_by_its_hello_or_its_name() {
+        use Patience::{PerPipeline, PerReply};
+        for (lines, expected) in [
+            ("PING", None),
+            ("HELLO 3", Some(PerPipeline)),
+            ("client setinfo lib-name redis-py", Some(PerReply)),
+            ("CLIENT SETINFO LIB-NAME ioredis, HELLO 3", Some(PerReply)),
+            ("HELLO 3, CLIENT SETINFO LIB-NAME redis-py", Some(PerReply)),
+            ("CLIENT SETINFO LIB-NAME go-redis(,go1)", Some(PerPipeline)),
+        ] {
+            let mut session = Session::new(1, None);
+            for line in lines.split(", ") {
+                session.take(Ok(line.split(' ').map(Vec::from).collect()), &follower());
+            }
+            assert_eq!(session.library, expected, "{lines}");
+        }
     }
 
     #[test]

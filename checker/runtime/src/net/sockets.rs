@@ -1,5 +1,6 @@
 //! All connections of a node or of the proxy. Nothing here blocks, and no queue grows without bound.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
@@ -8,17 +9,17 @@ use std::time::{Duration, Instant};
 
 use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token, Waker};
-use simulator::{NodeId, Time};
+use simulator::{NodeId, Time, ms};
 
 use super::Command;
 use super::about::About;
-use super::access::greeting;
+use super::budget::Budget;
 use super::connection::{Connection, FULL, Role, Turn};
 use super::link::Link;
 use super::relay::{Errand, Relay};
 use super::service::Service;
 use crate::members::Members;
-use crate::{Reply, resp, system};
+use crate::{Reply, node_ids, system};
 
 const LISTENER: Token = Token(0);
 const WAKER: Token = Token(1);
@@ -26,9 +27,7 @@ const WAKER: Token = Token(1);
 const FIRST_LINK: usize = 2;
 /// How many bytes are read from one connection before the others get their turn.
 const TURN: usize = 64 << 10;
-/// How many bytes of commands can wait in memory. Some clients send a whole pipeline before they read, and would send it
-/// again if that stalled.
-const READ_AHEAD: usize = 64 << 20;
+const LONG_ROUND: Duration = ms(50);
 const MOST_CLIENTS: u64 = 1_000;
 /// The file descriptors that clients cannot have: for the disk, peers, relays and surplus connections.
 const RESERVE: u64 = 128;
@@ -41,8 +40,11 @@ pub struct Sockets {
     poll: Poll,
     events: Events,
     listener: TcpListener,
-    /// Whether the listener may have another connection.
-    has_visitors: bool,
+    /// When the last wait for events ended.
+    polled: Instant,
+    /// If the listener may have another connection: the earliest time at which that can have come.
+    visited_since: Option<Instant>,
+    budget: Budget,
     most_clients: usize,
     connections: BTreeMap<Token, Connection>,
     /// By the index of the peer.
@@ -72,9 +74,11 @@ impl Sockets {
             about: About::new(service, node, own),
             waker,
             poll,
-            events: Events::with_capacity(256),
+            events: Events::with_capacity(2 * MOST_CLIENTS as usize),
             listener,
-            has_visitors: false,
+            polled: Instant::now(),
+            visited_since: None,
+            budget: Budget::default(),
             most_clients: most_clients(),
             connections: BTreeMap::new(),
             last: Token(FIRST_LINK + links.len()),
@@ -85,20 +89,59 @@ impl Sockets {
 
     /// Waits at most this long, and returns the commands that have arrived.
     pub fn receive(&mut self, mut patience: Duration) -> Vec<Command> {
-        let buffered: usize = self.connections.values().map(Connection::buffered).sum();
-        let reads_ahead = buffered < READ_AHEAD;
+        self.update_budget();
         let mut connections = self.connections.values();
-        if self.has_visitors || connections.any(|it| it.is_ready(reads_ahead)) {
+        if self.visited_since.is_some() || connections.any(|it| it.is_ready(self.budget)) {
+            patience = Duration::ZERO;
+        }
+        self.wait_for_events(patience);
+        for (client, reply) in self.relay.advance() {
+            self.answer(client, &reply);
+        }
+
+        let mut turn = Turn {
+            vacancies: self.vacancies(),
+            about: &mut self.about,
+            buffer: &mut self.buffer,
+            budget: self.budget,
+            commands: Vec::new(),
+        };
+        for connection in self.connections.values_mut() {
+            if connection.is_ready(turn.budget) {
+                connection.take_turn(&mut turn);
+            }
+        }
+        let commands = turn.commands;
+        self.budget = turn.budget;
+
+        if let Some(since) = self.visited_since {
+            self.drop_replaced_links();
+            self.accept(since);
+        }
+        commands
+    }
+
+    fn wait_for_events(&mut self, mut patience: Duration) {
+        // What has arrived during a long round must not be confused with what arrives after it.
+        if self.polled.elapsed() > LONG_ROUND {
             patience = Duration::ZERO;
         }
         // This fails only if a signal interrupts it, as the end of a pause does.
-        while self.poll.poll(&mut self.events, Some(patience)).is_err() {
-            patience = Duration::ZERO;
+        let mut timeout = patience;
+        while self.poll.poll(&mut self.events, Some(timeout)).is_err() {
+            timeout = Duration::ZERO;
         }
+        // After a slow sync or a pause, a client may have waited since the last look, and may
+        // already have sent its command again.
+        let now = Instant::now();
+        let earliest = now.min(self.polled + patience);
+        self.polled = now;
+
         for event in &self.events {
-            self.has_visitors |= event.token() == LISTENER;
-            if let Some(connection) = self.connections.get_mut(&event.token()) {
-                connection.notice(event);
+            if event.token() == LISTENER {
+                self.visited_since.get_or_insert(earliest);
+            } else if let Some(connection) = self.connections.get_mut(&event.token()) {
+                connection.notice(event, earliest);
             } else if let Some(index) = event.token().0.checked_sub(FIRST_LINK)
                 && let Some(link) = self.links.get_mut(index)
                 && (event.is_readable() || event.is_read_closed() || event.is_error())
@@ -106,24 +149,23 @@ impl Sockets {
                 link.receive();
             }
         }
-        for (client, reply) in self.relay.advance() {
-            self.answer(client, &reply);
+    }
+
+    /// If memory is short, takes it from the largest connections that have stalled.
+    fn update_budget(&mut self) {
+        self.budget = Budget::with_used(self.connections.values().map(Connection::memory).sum());
+        if self.budget.is_ample() {
+            return;
         }
-        let mut turn = Turn {
-            vacancies: self.vacancies(),
-            about: &mut self.about,
-            buffer: &mut self.buffer,
-            reads_ahead,
-            commands: Vec::new(),
-        };
-        self.connections
-            .retain(|_, it| !it.is_ready(reads_ahead) || it.take_turn(&mut turn).is_ok());
-        let commands = turn.commands;
-        if self.has_visitors {
-            self.drop_replaced_links();
-            self.accept();
+
+        let mut largest_first = Vec::from_iter(self.connections.values_mut());
+        largest_first.sort_by_cached_key(|connection| Reverse(connection.memory()));
+        for connection in largest_first {
+            if self.budget.is_ample() {
+                break;
+            }
+            connection.shed(&mut self.about, &mut self.budget);
         }
-        commands
     }
 
     /// Queues a message. It is lost if the peer is down or far behind.
@@ -134,7 +176,7 @@ impl Sockets {
     /// Queues the answer to a client's command.
     pub fn answer(&mut self, client: Token, reply: &Reply) {
         if let Some(connection) = self.connections.get_mut(&client) {
-            connection.answer(reply, &mut self.about.statistics);
+            connection.answer(reply, &mut self.about, &mut self.budget);
         }
     }
 
@@ -170,12 +212,14 @@ impl Sockets {
     }
 
     /// Accepts only a few at a time, so that a peer among them is heard before later ones push it out.
-    fn accept(&mut self) {
+    fn accept(&mut self, since: Instant) {
         for _ in 0..MOST_SURPLUS / 2 {
             match self.listener.accept() {
-                Ok((stream, _)) => self.add(stream, self.role_of_newcomer()),
+                Ok((stream, _)) => self.add(stream, since),
                 Err(error) => {
-                    self.has_visitors = error.kind() == ErrorKind::ConnectionAborted;
+                    if error.kind() != ErrorKind::ConnectionAborted {
+                        self.visited_since = None;
+                    }
                     break;
                 }
             };
@@ -204,7 +248,7 @@ impl Sockets {
         }
     }
 
-    fn add(&mut self, mut stream: TcpStream, role: Role) -> Option<Token> {
+    fn add(&mut self, mut stream: TcpStream, opened: Instant) -> Option<Token> {
         self.last.0 += 1;
         stream.set_nodelay(true).ok()?;
         system::detect_dead_client(&stream);
@@ -213,18 +257,16 @@ impl Sockets {
             .registry()
             .register(&mut stream, self.last, both)
             .ok()?;
-        let connection = Connection::new(self.last, stream, role, &self.about.service);
+        let role = self.role_of_newcomer();
+        let connection = Connection::new(self.last, stream, role, &self.about.service, opened);
         self.connections.insert(self.last, connection);
         Some(self.last)
     }
 }
 
-fn links(members: &Members, from: NodeId) -> Vec<Link> {
-    let addresses = members.addresses.iter().enumerate();
-    let links = addresses.map(|(index, address)| {
-        let greeting = resp::encode(&greeting(members, from, NodeId::new(index)));
-        Link::new(address.clone(), greeting, Token(FIRST_LINK + index))
-    });
+fn links(members: &Arc<Members>, from: NodeId) -> Vec<Link> {
+    let nodes = node_ids(members.addresses.len()).into_iter();
+    let links = nodes.map(|to| Link::new(members, from, to, Token(FIRST_LINK + to.index())));
     links.collect()
 }
 

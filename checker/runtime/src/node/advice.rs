@@ -37,7 +37,7 @@ pub fn advise(
     };
     let missing = *waits_for.iter().find(is_missing)?;
     let if_lost = if lost.iter().all(|node| together.allows(*node, missing)) {
-        "start it with `--replace` as well".to_owned()
+        "replace it as well".to_owned()
     } else {
         last_resort(together).to_owned()
     };

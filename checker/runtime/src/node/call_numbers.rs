@@ -26,20 +26,21 @@ pub struct CallNumbers {
 }
 
 impl CallNumbers {
-    pub fn new(node: NodeId, log: &Log) -> CallNumbers {
+    pub fn new(node: NodeId, reserved: Reservation) -> CallNumbers {
         assert!(node.index() < MOST_NODES, "a node must be a single digit");
         CallNumbers {
             node,
-            used: log.reserved.calls,
+            used: reserved.calls,
         }
     }
 
-    /// Returns a new number, or `None` if the node has used all of its numbers.
-    pub fn take(&mut self, log: &mut Log) -> io::Result<Option<u32>> {
+    /// Returns a new number, or `None` if the node has used all of its numbers. Without a log,
+    /// nothing outlasts the process, so nothing has to be reserved.
+    pub fn take(&mut self, log: Option<&mut Log>) -> io::Result<Option<u32>> {
         if self.used >= MOST_CALLS {
             return Ok(None);
         }
-        if self.used == log.reserved.calls {
+        if let Some(log) = log.filter(|log| self.used == log.reserved.calls) {
             let calls = self.used + BLOCK;
             log.reserve(Reservation {
                 calls,
@@ -72,9 +73,9 @@ mod tests {
         for node in [0, 9].map(NodeId::new) {
             for calls in [1, 0, 0, BLOCK - 1, BLOCK, BLOCK + 1, 1] {
                 let mut log = open(folder.path().join(node.to_string()));
-                let mut numbers = CallNumbers::new(node, &log);
+                let mut numbers = CallNumbers::new(node, log.reserved);
                 for _ in 0..calls {
-                    assert!(seen.insert(numbers.take(&mut log).unwrap().unwrap()));
+                    assert!(seen.insert(numbers.take(Some(&mut log)).unwrap().unwrap()));
                 }
             }
         }
@@ -86,11 +87,11 @@ mod tests {
         let mut log = open(folder.path().join("disk"));
         log.reserved.calls = MOST_CALLS - 1;
 
-        let mut numbers = CallNumbers::new(NodeId::new(9), &log);
-        assert_eq!(numbers.take(&mut log).unwrap(), Some(4_294_967_289));
-        assert_eq!(numbers.take(&mut log).unwrap(), None);
+        let mut numbers = CallNumbers::new(NodeId::new(9), log.reserved);
+        assert_eq!(numbers.take(Some(&mut log)).unwrap(), Some(4_294_967_289));
+        assert_eq!(numbers.take(Some(&mut log)).unwrap(), None);
 
-        let mut restarted = CallNumbers::new(NodeId::new(9), &log);
-        assert_eq!(restarted.take(&mut log).unwrap(), None);
+        let mut restarted = CallNumbers::new(NodeId::new(9), log.reserved);
+        assert_eq!(restarted.take(Some(&mut log)).unwrap(), None);
     }
 }

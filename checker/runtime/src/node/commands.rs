@@ -1,36 +1,23 @@
 //! The commands of clients, from their words to their answers.
 
-use std::time::{Duration, Instant};
-
 use simulator::driver::Input;
-use simulator::{Time, secs};
 
 use super::gauge::{Gauge, Room};
 use super::host::Output;
+use super::load::MOST_OPEN;
 use super::{Runtime, not_json};
 use crate::contract::{Request, Response, dialog_request, is_read, is_repeatable, strs};
 use crate::control::{Report, Stop};
 use crate::dialog::REQUEST;
-use crate::net::{self, BUSY, Command, Errand, LIBRARY_DEADLINE, RELAY};
-use crate::recording::{Cause, micros};
+use crate::net::{self, BUSY, Command, Errand, RELAY, REPLY_DEADLINE, START_DEADLINE};
+use crate::recording::Cause;
 use crate::{Contract, Reply, Then, wire};
 
 /// The command of the storm's clients: a call's number and its request, as JSON. The answer is the response, as JSON.
 pub const CALL: &str = "FAULTLINE.CALL";
 
-const DEADLINE: Duration = secs(5);
-/// A node works on at most this many commands at a time, with at most this many bytes, or on a single larger one. A simple
-/// leader sends all open commands again with each new one, and more would keep it from its heartbeats.
-const MOST_OPEN: usize = 64;
-const MOST_OPEN_BYTES: usize = 16 << 10;
-/// A design keeps retrying the calls that have timed out. Without a majority, a node takes only
-/// stale reads once it has this many such calls or bytes, so that the retries leave time for them.
-const MOST_TIMED_OUT: usize = 256;
-const MOST_TIMED_OUT_BYTES: usize = 1 << 20;
 /// A key or value with more bytes than this causes a warning.
 const LARGE_WORD: usize = 16 << 10;
-/// How long a command waits for its turn.
-const QUEUE_DEADLINE: Duration = secs(2);
 
 const NO_ROOM: &str =
     "OOM the store is full; this command had no effect, so delete or shorten something first";
@@ -39,36 +26,13 @@ const NO_CALLS: &str =
 
 /// A command that has no answer yet.
 pub struct Waiting {
-    command: Command,
+    pub command: Command,
     bytes: usize,
-    since: Time,
     /// Whether the node has had a request for it.
     has_begun: bool,
     /// Whether it is a dialog's request that no relay has given an id.
     needs_id: bool,
     is_stale_read: bool,
-}
-
-/// The calls that have timed out since the node last responded to one, apart from stale reads.
-#[derive(Default)]
-pub struct Backlog {
-    calls: usize,
-    bytes: usize,
-}
-
-impl Backlog {
-    fn is_full(&self) -> bool {
-        self.calls >= MOST_TIMED_OUT || self.bytes >= MOST_TIMED_OUT_BYTES
-    }
-}
-
-impl Waiting {
-    fn deadline(&self) -> Duration {
-        match self.command.has_greeted {
-            true => LIBRARY_DEADLINE,
-            false => DEADLINE,
-        }
-    }
 }
 
 impl<C: Contract> Runtime<'_, C> {
@@ -79,15 +43,9 @@ impl<C: Contract> Runtime<'_, C> {
             command.words.drain(..3);
         }
         let from_dialog = dialog_request::<C>(&command.words);
-        let since = self
-            .host
-            .now()
-            .as_micros()
-            .saturating_sub(micros(command.waited));
         let waiting = Waiting {
-            bytes: command.words.iter().map(String::len).sum(),
+            bytes: command.words.iter().map(wire::encoded_length).sum(),
             command,
-            since: Time::from_micros(since),
             has_begun: false,
             needs_id: from_dialog.is_some() && id.is_none(),
             is_stale_read: false,
@@ -144,13 +102,18 @@ impl<C: Contract> Runtime<'_, C> {
         if waiting.has_begun {
             return Some(Room::Free);
         }
-        if self.backlog.is_full() && !self.host.network.reaches_majority() {
+        let network = &self.host.network;
+        if !network.membership.may_write() || self.load.has_backlog() && !network.reaches_majority()
+        {
             return None;
         }
 
-        let open = || self.calls.values().filter(|call| !call.is_stale_read);
-        let (count, bytes) = (open().count(), open().map(|call| call.bytes).sum::<usize>());
-        let fits = count < MOST_OPEN && bytes + waiting.bytes <= MOST_OPEN_BYTES;
+        let open = self.calls.values().filter(|call| !call.is_stale_read);
+        let sizes = open.map(|call| call.bytes);
+        if !self.load.has_room(waiting.bytes, sizes, self.host.now()) {
+            return None;
+        }
+
         let room = match C::capacity(self.driver.node(), request) {
             Some((capacity, _)) => {
                 let limit = self.gauge.next_limit(C::WARNING_SIZE, capacity);
@@ -162,7 +125,7 @@ impl<C: Contract> Runtime<'_, C> {
             }
             None => Room::Free,
         };
-        ((fits || count == 0) && room != Room::Later).then_some(room)
+        (room != Room::Later).then_some(room)
     }
 
     fn term(&self) -> Option<u64> {
@@ -170,10 +133,11 @@ impl<C: Contract> Runtime<'_, C> {
     }
 
     pub(super) fn make_calls(&mut self) -> Result<(), Stop> {
-        for _ in 0..MOST_OPEN {
-            let Some((waiting, request)) = self.stale_reads.pop_front() else {
-                break;
-            };
+        let mut begun = 0;
+        while begun < self.load.window(self.host.now())
+            && let Some((waiting, request)) = self.stale_reads.pop_front()
+        {
+            begun += 1;
             match self.host.new_call()? {
                 Some(call) => self.call(call, waiting, request)?,
                 None => self.proceed(waiting, Then::Reply(Reply::error(NO_CALLS))),
@@ -222,11 +186,9 @@ impl<C: Contract> Runtime<'_, C> {
             return Ok(());
         }
         let Some(waiting) = self.calls.remove(&call) else {
+            self.load.on_late_response(call);
             return Ok(());
         };
-        if !waiting.is_stale_read {
-            self.backlog = Backlog::default();
-        }
         if !is_read::<C>(&waiting.command.words) {
             self.gauge.change();
         }
@@ -236,30 +198,45 @@ impl<C: Contract> Runtime<'_, C> {
             )),
             words => C::response_to(words, response),
         };
+        if let Then::Reply(Reply::Text(Some(text))) = &then {
+            self.load.on_response(text.len(), self.host.now());
+        }
         self.proceed(waiting, then);
         Ok(())
     }
 
+    /// Answers the commands that have waited too long for their turn.
+    pub(super) fn expire_requests(&mut self) {
+        for queue in [&mut self.requests, &mut self.stale_reads] {
+            queue.retain(|(waiting, _)| {
+                // The node has already responded to the earlier requests of such a command.
+                let stays = waiting.has_begun || waiting.command.since.elapsed() <= START_DEADLINE;
+                if !stays {
+                    let answer = Output::Answer(waiting.command.client, Reply::error(BUSY), None);
+                    self.host.outbox.output(answer);
+                }
+                stays
+            });
+        }
+    }
+
+    /// Answers the commands that have waited too long for a response.
     pub(super) fn expire_calls(&mut self) {
         let now = self.host.now();
-        let mut stays = |waiting: &Waiting| {
-            let reply = match (waiting.has_begun, now - waiting.since) {
-                (true, age) if age > waiting.deadline() => {
-                    if !waiting.is_stale_read {
-                        self.backlog.calls += 1;
-                        self.backlog.bytes += waiting.bytes;
-                    }
-                    net::timeout(waiting.deadline(), C::TIMEOUT_NOTE)
-                }
-                (false, age) if age > QUEUE_DEADLINE => Reply::error(BUSY),
-                _ => return true,
-            };
+        let is_late =
+            |_: &u32, waiting: &mut Waiting| waiting.command.since.elapsed() > REPLY_DEADLINE;
+        for (call, waiting) in self.calls.extract_if(.., is_late) {
+            if !waiting.is_stale_read {
+                self.load.on_timeout(call, waiting.bytes, now);
+            }
+            let reply = net::timeout(C::TIMEOUT_NOTE);
             let answer = Output::Answer(waiting.command.client, reply, None);
             self.host.outbox.output(answer);
-            false
-        };
-        self.calls.retain(|_, waiting| stays(waiting));
-        self.requests.retain(|(waiting, _)| stays(waiting));
+        }
+
+        if self.host.network.reaches_majority() {
+            self.load.forget_old_calls(now);
+        }
     }
 
     fn call(
@@ -282,11 +259,15 @@ impl<C: Contract> Runtime<'_, C> {
     }
 
     fn proceed(&mut self, mut waiting: Waiting, then: Then<Request<C>>) {
-        let client = waiting.command.client;
+        let Command { client, since, .. } = waiting.command;
         if let Then::Ask(request) = &then {
             waiting.is_stale_read = C::is_stale_read(request);
         }
         let reply = match then {
+            // The node keeps asking for further requests.
+            Then::Ask(_) if waiting.has_begun && since.elapsed() > REPLY_DEADLINE => {
+                net::timeout(C::TIMEOUT_NOTE)
+            }
             Then::Ask(request) if waiting.is_stale_read => {
                 return self.stale_reads.push_back((waiting, request));
             }
@@ -295,15 +276,14 @@ impl<C: Contract> Runtime<'_, C> {
             }
             Then::Ask(request) => return self.requests.push_back((waiting, request)),
             Then::Reply(reply) => reply,
-            Then::Redirect(node) if waiting.command.has_greeted => {
-                let left = LIBRARY_DEADLINE.saturating_sub(self.host.now() - waiting.since);
+            Then::Redirect(node) if waiting.command.is_from_library => {
                 return self.host.outbox.output(Output::Relay(Errand {
                     client,
                     is_repeatable: is_repeatable::<C>(&waiting.command.words),
                     is_stale_read: waiting.is_stale_read,
                     words: waiting.command.words,
                     node: Some(node),
-                    deadline: Instant::now() + left,
+                    since,
                 }));
             }
             // To `redis-cli -c`, this is a cluster that has all keys in one slot.
@@ -314,7 +294,7 @@ impl<C: Contract> Runtime<'_, C> {
                 )),
             },
         };
-        let asked = (!matches!(reply, Reply::Error(_))).then_some(waiting.since);
+        let asked = (!matches!(reply, Reply::Error(_))).then_some(since);
         self.host
             .outbox
             .output(Output::Answer(client, reply, asked));

@@ -1,33 +1,35 @@
 //! A node's sockets and probes. No message passes here unless [`Membership`] has accepted its peer.
 
 use std::fs::File;
+use std::io;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
-use std::{io, mem};
 
 use simulator::{NodeId, Time, ms, secs};
 
 use super::advice::advise;
+use super::held::Held;
 use super::operator::Operator;
 use super::progress::Progress;
 use super::storage::{Storage, out_of_files};
-use crate::control::{Replacement, Setup, Stop};
+use crate::control::{Setup, Stop};
 use crate::data_folder::{Contents, unusable};
 use crate::log::Reservation;
-use crate::membership::{Conflict, Membership, Observation, Phase, Reach, Rebuild, Sender};
-use crate::net::{
-    Command, LIBRARY_DEADLINE, MESSAGE, RebuildReport, STATUS, Service, Sockets, probe,
-};
+use crate::membership::{Conflict, Membership, Observation, Phase, Reach, Rebuild};
+use crate::net::{Command, MESSAGE, RebuildReport, STATUS, Service, Sockets, probe};
 use crate::{Reply, node_ids, resp};
 
 /// After this long, a joining node says what it is waiting for.
 const EXPLAIN_AFTER: Duration = secs(3);
 
+/// How often a waiting node looks at its clock.
+const TICK: Duration = ms(20);
+
 const UNCHANGED: &str = "Nothing was changed.";
 const NOT_SERVED: &str = "This node has not served anything.";
 const WAS_RETIRED: &str = "Until now, it may have answered reads from its old data.";
 const HAS_RUN: &str = "\
-This node had already started, because no peer that knew better was reachable.
+This node had already started, because it reached no peer that knew better.
 Writes since then may be lost, and reads may have been wrong.";
 
 pub struct Network<'a> {
@@ -37,8 +39,8 @@ pub struct Network<'a> {
     observations: Receiver<Observation>,
     /// Folders that last for only one run cannot be mixed up.
     checks_peers: bool,
-    /// The commands that have arrived while the node was joining, and when.
-    held: Vec<(Instant, Command)>,
+    held: Held,
+    wait: Wait,
     /// Present while the node's code rebuilds.
     pub progress: Option<Progress>,
 }
@@ -60,8 +62,8 @@ impl Wait {
 }
 
 impl<'a> Network<'a> {
-    /// Listens, and waits until the node may start with these contents. Changes no file.
-    pub fn join(
+    /// Listens, and starts to compare these contents with the peers' folders.
+    pub fn listen(
         setup: &Setup,
         contents: &Contents,
         service: Service,
@@ -77,9 +79,11 @@ impl<'a> Network<'a> {
         let mut membership =
             Membership::new(setup.id, &members.addresses, history, contents.revision());
         membership.together = sockets.about.service.together;
+        membership.needs_majority = supervisor.is_none();
+        membership.own.replacement = contents.replacement;
         membership.own.rebuild = match contents.history.incarnation {
             _ if !sockets.about.service.is_replaceable => Rebuild::Unsupported,
-            0 if setup.replacement == Some(Replacement::Declared) => Rebuild::Candidate,
+            0 if contents.replacement.is_some() => Rebuild::Candidate,
             0 => Rebuild::Done,
             _ => Rebuild::Unknown,
         };
@@ -102,21 +106,39 @@ impl<'a> Network<'a> {
             membership,
             observations,
             checks_peers: setup.keeps_data,
-            held: Vec::new(),
+            held: Held::default(),
+            wait: Wait::start(),
             progress: None,
         };
         network.update_health(setup);
-        if network.checks_peers {
-            let mut wait = Wait::start();
-            while let Some(obstacle) = network.membership.obstacle() {
-                network.hold_commands(setup, &mut wait, obstacle)?;
-            }
-            network.sockets.flush();
-        } else {
-            // Without a start in its history, nobody remembers this node.
-            network.membership.own.phase = Phase::Running;
-        }
         Ok(network)
+    }
+
+    /// Waits until the node may start. Changes no file.
+    pub fn join(&mut self, setup: &Setup) -> Result<(), Stop> {
+        if !self.checks_peers {
+            // Without a start in its history, nobody remembers this node.
+            self.membership.own.phase = Phase::Running;
+            return Ok(());
+        }
+        self.wait_to_join(setup, |_| false)
+    }
+
+    /// The same, but also returns when the node can answer a stale read in the meantime.
+    pub fn join_unless_read_waits(&mut self, setup: &Setup) -> Result<(), Stop> {
+        self.wait_to_join(setup, |network| {
+            network.held.has_stale_read() && network.membership.may_read_alone()
+        })
+    }
+
+    fn wait_to_join(&mut self, setup: &Setup, ends_early: fn(&Self) -> bool) -> Result<(), Stop> {
+        while !ends_early(self)
+            && let Some(obstacle) = self.membership.obstacle()
+        {
+            self.hold_commands(setup, obstacle, TICK)?;
+        }
+        self.sockets.flush();
+        Ok(())
     }
 
     /// Waits until all peers have recorded this new replacement. Returns what it must not use again.
@@ -126,9 +148,9 @@ impl<'a> Network<'a> {
         storage: &mut Storage,
     ) -> Result<Reservation, Stop> {
         self.set_rebuilding(setup, true);
-        let mut wait = Wait::start();
+        self.wait = Wait::start();
         while let Some(obstacle) = self.membership.obstacle_for_replacement() {
-            self.hold_commands(setup, &mut wait, obstacle)?;
+            self.hold_commands(setup, obstacle, TICK)?;
             storage.save_history(setup, &mut self.membership)?;
         }
         Ok(self.membership.inherited_reservation())
@@ -138,28 +160,32 @@ impl<'a> Network<'a> {
     fn hold_commands(
         &mut self,
         setup: &Setup,
-        wait: &mut Wait,
         obstacle: String,
+        patience: Duration,
     ) -> Result<(), Stop> {
-        let is_late = |(since, _): &mut (Instant, Command)| since.elapsed() > LIBRARY_DEADLINE;
-        for (_, command) in self.held.extract_if(.., is_late) {
-            let error = format!(
-                "TIMEOUT this node has not started, so the command had no effect; {obstacle}"
-            );
-            self.sockets.answer(command.client, &Reply::Error(error));
+        for client in self.held.expire() {
+            let error =
+                format!("BUSY this node has not started, so the command had no effect; {obstacle}");
+            self.sockets.answer(client, &Reply::Error(error));
         }
 
+        let wait = &mut self.wait;
         if wait.started.elapsed() > EXPLAIN_AFTER && wait.explained.as_ref() != Some(&obstacle) {
             self.operator.announce(&format!("is waiting: {obstacle}"));
             wait.explained = Some(obstacle);
         }
 
-        let mut commands = self.poll(setup, ms(20))?;
-        commands.retain(|command| command.words[0] != MESSAGE);
-        let commands = commands.into_iter();
-        self.held
-            .extend(commands.map(|command| (Instant::now(), command)));
+        for command in self.poll(setup, patience)? {
+            if command.words[0] != MESSAGE {
+                self.hold(command);
+            }
+        }
         Ok(())
+    }
+
+    pub fn hold(&mut self, command: Command) {
+        let is_stale_read = (self.sockets.about.service.is_stale_read)(&command.words);
+        self.held.add(command, is_stale_read);
     }
 
     pub fn incarnation(&self) -> u32 {
@@ -190,16 +216,30 @@ impl<'a> Network<'a> {
 
     /// Waits at most this long for commands, and for the messages of accepted peers.
     pub fn receive(&mut self, setup: &Setup, patience: Duration) -> Result<Vec<Command>, Stop> {
-        if self.held.is_empty() {
-            return self.poll(setup, patience);
+        if self.membership.own.phase == Phase::Joining {
+            return self.receive_stale_reads(setup, patience);
         }
 
-        let held = mem::take(&mut self.held).into_iter();
-        let commands = held.map(|(since, command)| Command {
-            waited: since.elapsed(),
-            ..command
-        });
-        Ok(commands.collect())
+        let held = self.held.take_all();
+        if held.is_empty() {
+            self.poll(setup, patience)
+        } else {
+            Ok(held)
+        }
+    }
+
+    fn receive_stale_reads(
+        &mut self,
+        setup: &Setup,
+        patience: Duration,
+    ) -> Result<Vec<Command>, Stop> {
+        if let Some(obstacle) = self.membership.obstacle() {
+            self.hold_commands(setup, obstacle, patience.min(TICK))?;
+        }
+        if !self.membership.may_read_alone() {
+            return Ok(Vec::new());
+        }
+        Ok(self.held.take_stale_reads())
     }
 
     /// Encodes a message that leaves once the log is at `revision`, unless its peer is not accepted.
@@ -210,9 +250,11 @@ impl<'a> Network<'a> {
         revision: u64,
         reserved: Reservation,
     ) -> Option<Vec<u8>> {
-        if !self.checks_peers || self.membership.accepted(to)? == Sender::Unchecked {
+        if !self.checks_peers {
             return Some(resp::encode(&[MESSAGE, json]));
         }
+
+        self.membership.accepted(to)?;
         let process = self.membership.own.process.to_string();
         Some(resp::encode(&[
             MESSAGE,
@@ -318,8 +360,8 @@ impl<'a> Network<'a> {
             return false;
         };
         match (&message.words[..], self.membership.accepted(peer)) {
-            ([_, _], accepted) => !self.checks_peers || accepted == Some(Sender::Unchecked),
-            ([_, _, process, revision, calls, time], Some(Sender::Process(_))) => {
+            ([_, _], _) => !self.checks_peers,
+            ([_, _, process, revision, calls, time], Some(_)) => {
                 let numbers = (
                     process.parse(),
                     revision.parse(),

@@ -107,7 +107,7 @@ impl<'a> Operator<'a> {
 
     pub fn on_listen(&self, setup: &Setup) {
         if !setup.listen.ip().is_loopback() {
-            self.print("warning: traffic is not encrypted, not even the secret");
+            self.print("warning: traffic is not encrypted, not even the password of a client");
             self.print("warning: this is a learner's database; use it only on a trusted network");
         }
         self.print(&format!("listens on {}", setup.listen));

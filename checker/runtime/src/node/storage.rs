@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use simulator::NodeId;
 use simulator::driver::{Changes, PackedValues};
 
-use crate::control::{self, Replacement, Setup, Stop};
+use crate::control::{self, Setup, Stop};
 use crate::data_folder::{Contents, OWNER_FILE, unusable};
 use crate::log::{self, Log, Reservation, State};
 use crate::membership::{History, Membership, Watermark, WatermarkFile};
@@ -152,14 +152,10 @@ pub fn read(setup: &Setup) -> Result<Contents, Stop> {
         ..Contents::default()
     };
 
-    if let Some(Replacement::Assigned {
-        incarnation,
-        used_calls,
-    }) = setup.replacement
-    {
-        contents.history.incarnation = incarnation;
+    if let Some(replacement) = setup.replacement {
+        contents.history.incarnation = replacement.incarnation;
         let reserved = &mut contents.state.get_or_insert_default().reserved;
-        reserved.calls = reserved.calls.max(used_calls);
+        reserved.calls = reserved.calls.max(replacement.used_calls);
     }
     Ok(contents)
 }

@@ -44,6 +44,11 @@ pub fn make_private(file: &File) {
     let _ = file.set_permissions(fs::Permissions::from_mode(0o600));
 }
 
+/// Whether every user of the machine can read a file.
+pub fn is_readable_by_others(path: &Path) -> bool {
+    fs::metadata(path).is_ok_and(|file| file.mode() & 0o004 != 0)
+}
+
 /// Tells a file from any other that takes its place while it is open.
 pub fn file_id(path: &Path) -> io::Result<(u64, u64)> {
     // Once someone has read a file's times, Linux updates them at the next write, which slows down

@@ -95,3 +95,8 @@ pub fn is_out_of_files(_error: &io::Error) -> bool {
 pub fn detect_dead_client(_stream: &mio::net::TcpStream) {}
 
 pub fn release_free_memory() {}
+
+/// A file inherits the permissions of its folder, which this does not inspect.
+pub fn is_readable_by_others(_: &Path) -> bool {
+    false
+}

@@ -43,8 +43,6 @@ pub enum Format {
     Integer,
     /// How many values it has found.
     Count,
-    /// Like `Count` for one key, which is then deleted if it has a value.
-    CountAndDelete,
     /// The token, after the value if it reads.
     Token,
     Pong,
@@ -86,13 +84,8 @@ impl Command {
                 self.format.show(values)?
             }
 
-            (Request::Put(..) | Request::Delete(_) | Request::Swap(..), Response::Done) => {
-                if is_flag {
-                    Value::Integer(1)
-                } else {
-                    OK
-                }
-            }
+            (Request::Swap(..), Response::Done) if is_flag => Value::Integer(1),
+            (Request::Put(..) | Request::Delete(_) | Request::Swap(..), Response::Done) => OK,
             (Request::Swap(..), Response::Rejected) if is_flag => Value::Integer(0),
             (Request::Swap(..), Response::Rejected) => Value::Text(None),
 
@@ -116,9 +109,7 @@ impl Format {
                 Value::Array(Some(values.iter().cloned().map(Value::Text).collect()))
             }
             (Format::Integer, [Some(number)]) => Value::Integer(number.parse().ok()?),
-            (Format::Count | Format::CountAndDelete, _) => {
-                Value::Integer(values.iter().flatten().count() as i64)
-            }
+            (Format::Count, _) => Value::Integer(values.iter().flatten().count() as i64),
             _ => return None,
         })
     }

@@ -6,6 +6,7 @@ use std::mem;
 use live::{Dialog, Value};
 
 use super::command::{CANNOT_INCREMENT, Command, Format, NO_ID, OK, PONG, increment_error};
+use super::measurement::{Measurement, Progress};
 use super::milestone::{STALE_READS, TRANSACTIONS, require};
 use super::transaction::{CONFLICT, Transaction, aborted, check_length};
 use super::{parse, unsupported};
@@ -41,6 +42,8 @@ pub struct Connection {
 
 /// What the last request was for.
 enum Pending {
+    /// It reads a key of the transaction that is to follow.
+    Size(Measurement, Box<Pending>),
     Command(Command, Origin),
     Watch(BTreeSet<String>),
     Exec(Transaction),
@@ -51,6 +54,15 @@ enum Pending {
         amount: i64,
         origin: Origin,
     },
+}
+
+impl Pending {
+    fn is_for_watch(&self) -> bool {
+        match self {
+            Pending::Size(_, next) => next.is_for_watch(),
+            other => matches!(other, Pending::Watch(_)),
+        }
+    }
 }
 
 enum Origin {
@@ -105,6 +117,10 @@ impl Dialog<Request, Response> for Connection {
                 .fail("an earlier command was empty or too large"),
         }
     }
+
+    fn memory(&self) -> usize {
+        self.transaction.bytes
+    }
 }
 
 impl Connection {
@@ -149,7 +165,9 @@ impl Connection {
             ["READWRITE"] => self.reads_stale = false,
             ["GET", key] if self.reads_stale => return self.begin(&["GETSTALE", key]),
 
-            _ => return Ok(self.send(parse::command(words, self.milestone)?, Origin::Alone)),
+            // Only `DEL` tells whether a key existed, so it must work for a value of any size.
+            ["DEL", _] => return Ok(self.send(parse::command(words)?, Origin::Alone)),
+            _ => return Ok(self.send_within_limit(parse::command(words)?)),
         }
         Ok(Next::Reply(OK))
     }
@@ -160,9 +178,44 @@ impl Connection {
         Next::Ask(request)
     }
 
+    fn send_within_limit(&mut self, command: Command) -> Next {
+        match &command.request {
+            Request::Transaction(_, steps) => {
+                self.send_steps(steps.clone(), Pending::Command(command, Origin::Alone))
+            }
+            _ => self.send(command, Origin::Alone),
+        }
+    }
+
     fn send_steps(&mut self, steps: Vec<Step>, pending: Pending) -> Next {
-        self.pending = Some(pending);
-        Next::Ask(Request::Transaction(NO_ID, steps))
+        self.follow(Measurement::begin(steps), pending)
+    }
+
+    fn follow(&mut self, progress: Progress, pending: Pending) -> Next {
+        match progress {
+            Progress::Read(measurement, request) => {
+                self.pending = Some(Pending::Size(measurement, Box::new(pending)));
+                Next::Ask(request)
+            }
+            Progress::Fits(steps) => {
+                self.pending = Some(pending);
+                Next::Ask(Request::Transaction(NO_ID, steps))
+            }
+            Progress::TooLarge(error) => self.refuse(&pending, error),
+        }
+    }
+
+    fn refuse(&mut self, pending: &Pending, error: String) -> Next {
+        Next::Reply(match pending {
+            Pending::Exec(_) => aborted(&error),
+            // The values have changed since `EXEC` was measured.
+            Pending::Explanation(_) => CONFLICT,
+            Pending::Watch(_) => {
+                self.transaction.fail(&error);
+                Value::Error(error)
+            }
+            _ => Value::Error(error),
+        })
     }
 
     fn watch(&mut self, keys: &[&str]) -> Result<Next, String> {
@@ -183,12 +236,10 @@ impl Connection {
         let command = match *words {
             ["PING"] => Command::PING,
             [name, ..] if parse::usage(name).is_none() => return Err(not_in_multi(name)),
-            _ => parse::command(words, self.milestone)?,
+            _ => parse::command(words)?,
         };
         let steps = command.steps().ok_or_else(|| not_in_multi(words[0]))?;
-        check_length(self.transaction.steps().len() + steps.len())?;
-
-        self.transaction.commands.push(command);
+        self.transaction.queue(command, steps)?;
         Ok(Next::Reply(Value::Status("QUEUED")))
     }
 
@@ -219,17 +270,21 @@ impl Connection {
     /// Returns `None` if the response does not fit the request.
     fn resume(&mut self, response: &Response) -> Option<Next> {
         match (self.pending.take()?, response) {
+            (Pending::Size(measurement, pending), Response::Value(value)) => {
+                Some(self.follow(measurement.resume(value.as_deref()), *pending))
+            }
             (Pending::Command(command, origin), _) => {
                 self.resume_command(&command, origin, response)
             }
 
             (Pending::Watch(keys), Response::Values(values)) if keys.len() == values.len() => {
-                self.transaction
-                    .watched
-                    .extend(keys.into_iter().zip(values.clone()));
-                Some(Next::Reply(OK))
+                let pairs = keys.iter().cloned().zip(values.clone());
+                Some(match self.transaction.watch(pairs) {
+                    Ok(()) => Next::Reply(OK),
+                    Err(error) => self.refuse(&Pending::Watch(keys), error),
+                })
             }
-            (Pending::Watch(_), _) => {
+            (pending, _) if pending.is_for_watch() => {
                 self.on_failure(Some("WATCH"));
                 None
             }
@@ -256,16 +311,6 @@ impl Connection {
         response: &Response,
     ) -> Option<Next> {
         self.transaction.observe(&command.request, response);
-
-        if command.format == Format::CountAndDelete
-            && let (Request::Get(key), Response::Value(Some(_))) = (&command.request, response)
-        {
-            let delete = Command {
-                request: Request::Delete(key.clone()),
-                format: Format::Flag,
-            };
-            return Some(self.send(delete, origin));
-        }
 
         if let (Request::Increment(_, key, amount), Response::Rejected) =
             (&command.request, response)

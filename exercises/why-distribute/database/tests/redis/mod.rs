@@ -2,6 +2,7 @@
 
 mod command;
 mod connection;
+mod measurement;
 mod milestone;
 mod parse;
 mod storm;
@@ -34,8 +35,8 @@ impl<const MILESTONE: u8, const NODES: usize> Contract for Cluster<MILESTONE, NO
     };
     const COMMANDS: &[&str] = parse::USAGES;
     const EXAMPLES: &[&str] = match MILESTONE {
-        ..STALE_READS => &["SET x 5", "GET x", "DEL x"],
-        STALE_READS => &["SET x 5", "GET x", "GETSTALE x", "DEL x"],
+        ..STALE_READS => &["SET x 5", "GET x", "DELETE x"],
+        STALE_READS => &["SET x 5", "GET x", "GETSTALE x", "DELETE x"],
         SESSIONS => &["SET x 5", "GET x", "SESSIONSET x 6", "SESSIONGET x [token]"],
         UPDATES => &["SET x 5", "GET x", "INCR x", "SET x 7 IFEQ 6", "SETNX y 1"],
         TRANSACTIONS.. => &[
@@ -48,6 +49,7 @@ impl<const MILESTONE: u8, const NODES: usize> Contract for Cluster<MILESTONE, NO
             "EXEC",
         ],
     };
+    const READS: &[&str] = &["EXISTS", "GETSTALE", "SESSIONGET", "MGET", "WATCH"];
     const TOLERATED_FAILURES: Option<usize> = Some(if MILESTONE < REPLICATION { 0 } else { 1 });
     const TIMEOUT_NOTE: Option<&str> = Some(match MILESTONE {
         ..REPLICATION => {

@@ -29,6 +29,9 @@ pub const USAGES: &[&str] = &[
 const OPTIONS: &str = "ERR the only options of SET are NX and IFEQ old, from milestone 6 on; \
     keys cannot expire, and a value with spaces needs quotes";
 
+const DEL_COUNTS: &str =
+    ", whose count needs a transaction (until then, use DELETE key, which replies OK)";
+
 pub fn usage(name: &str) -> Option<&'static str> {
     USAGES
         .iter()
@@ -53,22 +56,20 @@ pub fn check_milestone(words: &[&str], milestone: u8) -> Result<(), String> {
             (UPDATES, " with a condition")
         }
         ["MGET" | "MSET" | "WATCH", ..] => (TRANSACTIONS, ""),
-        ["DEL" | "DELETE" | "EXISTS", _, _, ..] => (TRANSACTIONS, " with several keys"),
+        // A read before the `Delete` would let two clients count the same key.
+        ["DEL", ..] => (TRANSACTIONS, DEL_COUNTS),
+        ["DELETE" | "EXISTS", _, _, ..] => (TRANSACTIONS, " with several keys"),
         _ => (FIRST, ""),
     };
     require(needed, milestone, &format!("{}{form}", words[0]))
 }
 
-pub fn command(words: &[&str], milestone: u8) -> Result<Command, String> {
+pub fn command(words: &[&str]) -> Result<Command, String> {
     let (format, request) = match *words {
         ["GET", key] => (Format::Text, Request::Get(key.into())),
         ["EXISTS", key] => (Format::Count, Request::Get(key.into())),
         ["SET", key, value] => (Format::Status, Request::Put(key.into(), value.into())),
         ["DELETE", key] => (Format::Status, Request::Delete(key.into())),
-        // `Delete` does not say whether the key existed, so `DEL` reads it first.
-        ["DEL", key] if milestone < TRANSACTIONS => {
-            (Format::CountAndDelete, Request::Get(key.into()))
-        }
 
         ["GETSTALE", key] => (Format::Text, Request::GetStale(key.into())),
         ["SESSIONSET", key, value] => (

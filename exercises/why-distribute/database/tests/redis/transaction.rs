@@ -5,11 +5,14 @@ use std::collections::BTreeMap;
 use live::Value;
 
 use super::command::{CANNOT_INCREMENT, Command};
+use super::measurement::{check_size, known_size};
 use super::suite::model::execute_steps;
 use super::suite::specification::{key_of_step, keys_of};
 use crate::exercise::api::{Request, Response, Step};
 
 const MAX_STEPS: usize = 8;
+/// A `PING` takes no step.
+const MAX_COMMANDS: usize = 64;
 
 /// Tells a client that a watched key has changed, and that it can try again.
 pub const CONFLICT: Value = Value::Array(None);
@@ -19,6 +22,8 @@ pub struct Transaction {
     /// The value that `WATCH` has read for each key.
     pub watched: BTreeMap<String, Option<String>>,
     pub commands: Vec<Command>,
+    /// The size of the keys and values in both.
+    pub bytes: usize,
     /// Whether the client has since read another value from a watched key.
     pub has_conflict: bool,
     /// Why `EXEC` must fail. A client may send it before reading an earlier error.
@@ -41,11 +46,36 @@ impl Transaction {
         self.error.get_or_insert_with(|| error.to_owned());
     }
 
+    /// Adds a command with these steps, if the transaction has room for it.
+    pub fn queue(&mut self, command: Command, steps: Vec<Step>) -> Result<(), String> {
+        if self.commands.len() == MAX_COMMANDS {
+            return Err(format!(
+                "ERR a transaction has at most {MAX_COMMANDS} commands"
+            ));
+        }
+
+        let all = [self.steps(), steps].concat();
+        check_length(all.len())?;
+        self.bytes = check_size(known_size(&all))?;
+        self.commands.push(command);
+        Ok(())
+    }
+
+    /// Adds keys with the values that `WATCH` has read, if the transaction has room for them.
+    pub fn watch(
+        &mut self,
+        pairs: impl Iterator<Item = (String, Option<String>)>,
+    ) -> Result<(), String> {
+        let mut watched = self.watched.clone();
+        watched.extend(pairs);
+        self.bytes = check_size(known_size(&conditions(&watched)))?;
+        self.watched = watched;
+        Ok(())
+    }
+
     pub fn steps(&self) -> Vec<Step> {
-        let watched = self.watched.clone().into_iter();
-        let conditions = watched.map(|(key, value)| Step::Expect(key, value));
         let steps = self.commands.iter().filter_map(Command::steps).flatten();
-        conditions.chain(steps).collect()
+        conditions(&self.watched).into_iter().chain(steps).collect()
     }
 
     /// Notes what the client has read. If a watched key changes, is read, and changes back, its `Expect` alone would let the
@@ -103,6 +133,11 @@ impl Transaction {
             CONFLICT
         }
     }
+}
+
+fn conditions(watched: &BTreeMap<String, Option<String>>) -> Vec<Step> {
+    let pairs = watched.clone().into_iter();
+    pairs.map(|(key, value)| Step::Expect(key, value)).collect()
 }
 
 pub fn aborted(error: &str) -> Value {

@@ -84,12 +84,22 @@ fn free_addresses(count: usize) -> io::Result<Vec<SocketAddr>> {
 }
 
 impl Cluster<'_> {
+    /// Prepares a node's folder with these flags, and starts the node.
     fn start(&self, id: usize, flags: &[&str]) -> io::Result<Node> {
+        let status = self.command("init", id).args(flags).status()?;
+        if !status.success() {
+            return Err(io::Error::other(format!("`init` failed: {status}")));
+        }
+        self.command("node", id).spawn().map(Node)
+    }
+
+    fn command(&self, name: &str, id: usize) -> Command {
         let peers = Vec::from_iter(self.addresses.iter().map(SocketAddr::to_string));
-        let mut node = Command::new(&self.program);
-        node.args(["node", "--id", &id.to_string(), "--peers", &peers.join(",")]);
-        node.arg("--data").arg(self.data.join(format!("n{id}")));
-        node.args(flags).stdin(Stdio::null()).spawn().map(Node)
+        let mut command = Command::new(&self.program);
+        command.args([name, "--id", &id.to_string(), "--peers", &peers.join(",")]);
+        command.arg("--data").arg(self.data.join(format!("n{id}")));
+        command.stdin(Stdio::null());
+        command
     }
 
     /// Repeats a Redis command at n0 until its reply contains `expected`.
