@@ -11,7 +11,7 @@
 //!
 //! # New commands
 //!
-//! - Replacing a lost machine: `node --replace` on an empty folder, until `INFO` shows `can_lose_machine:yes`
+//! - Replacing a lost machine: `init --replace` on an empty folder, then `node`, until `INFO` shows `can_lose_machine:yes`
 
 #[path = "../../why-distribute/database/tests/redis/mod.rs"]
 mod redis;

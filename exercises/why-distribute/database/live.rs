@@ -11,7 +11,7 @@
 //!
 //! # New commands
 //!
-//! - One key: `GET`, `SET`, `EXISTS`, `DEL`, `DELETE`
+//! - One key: `GET`, `SET`, `EXISTS`, `DELETE`
 
 #[path = "tests/redis/mod.rs"]
 mod redis;

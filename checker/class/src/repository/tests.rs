@@ -109,7 +109,7 @@ fn the_readme_lists_the_commands_up_to_its_milestone() {
     assert_eq!(
         sections.find_map(|section| section.strip_prefix("Commands\n\n")),
         Some(
-            "- One key: `GET`, `SET`, `EXISTS`, `DEL`, `DELETE`\n\
+            "- One key: `GET`, `SET`, `EXISTS`, `DELETE`\n\
              - Stale reads: `GETSTALE key`, or `GET` between `READONLY` and `READWRITE`\n"
         )
     );

@@ -151,7 +151,9 @@ fn the_drill_goes_as_its_page_says() {
             &program,
             with_count,
             |Step { command, expected }, actual| {
-                assert_eq!(words(actual), words(expected), "{design}: {command}");
+                // Either peer can be the first to reply.
+                let actual = actual.replace("n2 remembers", "n0 remembers");
+                assert_eq!(words(&actual), words(expected), "{design}: {command}");
             },
         );
     }

@@ -6,7 +6,8 @@ use std::path::PathBuf;
 use rustix::process::Signal;
 
 use super::cluster::{ALL, Cluster, Process, REPLACE, copy};
-use super::{PROGRAM, assert_fails, files, program};
+use super::replacement::PROBE;
+use super::{PROGRAM, assert_fails, files};
 use crate::support::eventually;
 
 fn with_data() -> Cluster {
@@ -45,14 +46,11 @@ fn no_node_starts_on_a_disk_that_is_not_mounted() {
 
 #[test]
 fn init_never_touches_a_folder_that_it_has_prepared() {
-    let mut cluster = Cluster::new(&program::build_milestone(
-        program::REPLACEMENT,
-        "right/leader.rs",
-    ));
+    let mut cluster = Cluster::new(&PROBE);
     for has_run in [false, true] {
         if has_run {
             cluster.start(ALL);
-            cluster.ask(0, "SET x 1");
+            cluster.ask(0, "GET x");
             cluster.kill(ALL);
         }
 

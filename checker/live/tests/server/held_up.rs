@@ -1,7 +1,5 @@
 //! Rebuilds that wait for another node, and clusters that have lost two disks.
 
-use std::fs;
-
 use super::cluster::{ALL, Cluster, copy};
 use super::program::{self, REPLACEMENT};
 use super::replacement::PROBE;
@@ -103,7 +101,7 @@ fn a_rebuild_that_needs_a_second_lost_disk_says_so_at_every_node() {
     cluster.await_info(2, "rebuild_waits_for:n1\n");
 
     cluster.kill(&[2]);
-    fs::rename(old, cluster.data(2)).unwrap();
+    copy(&old, &cluster.data(2));
     cluster.start(&[2]);
     cluster.ask(1, "GET finish");
     for &id in ALL {

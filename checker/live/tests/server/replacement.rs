@@ -13,7 +13,8 @@ use super::cluster::{ALL, Cluster, Process, REPLACE, copy};
 use super::program::{self, REPLACEMENT};
 use super::{PROGRAM, assert_fails, files};
 use crate::protocol::settled;
-use crate::support::{Run, eventually};
+use crate::support::{Run, eventually, root};
+use crate::with_code;
 
 pub static PROBE: LazyLock<PathBuf> =
     LazyLock::new(|| program::build_code(REPLACEMENT, include_str!("probe.rs")));
@@ -313,7 +314,8 @@ fn the_dashboard_replaces_a_node_with_and_without_data_folders() {
             .env_remove("CARGO_MANIFEST_DIR");
         command
     };
-    assert_eq!(press_the_key(&mut dashboard()), 2);
+    let probe = root().join("checker/live/tests/server/probe.rs");
+    assert_eq!(press_the_key(&mut with_code(REPLACEMENT, &probe)), 2);
 
     for incarnation in [2, 4] {
         assert_eq!(

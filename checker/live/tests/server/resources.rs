@@ -20,7 +20,8 @@ pub fn start_alone(launcher: &str) -> (Process, Cluster) {
     fs::set_permissions(cluster.path("secret"), fs::Permissions::from_mode(0o644)).unwrap();
     let port = cluster.port(0);
     let options = format!("--id 0 --peers localhost:{port} --data data --secret-file secret");
-    let script = format!("(umask 0; \"$0\" init {options}) && {launcher} \"$0\" node {options}");
+    let script =
+        format!("(umask 0; \"$0\" init {options} > /dev/null) && {launcher} \"$0\" node {options}");
 
     let mut command = Command::new("sh");
     command

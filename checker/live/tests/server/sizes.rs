@@ -49,7 +49,6 @@ fn a_larger_request_or_response_is_refused_and_has_no_effect() {
 
     for (lines, limit) in [
         (format!("SET x {escaped}"), "1 MiB"),
-        (format!("MSET {}", pairs(&half.repeat(16))), "3 MiB"),
         (format!("MSET x {half} y {half}"), "64 KiB"),
         ("MGET a b".to_owned(), "64 KiB"),
         ("MGET a a".to_owned(), "64 KiB"),

@@ -40,7 +40,7 @@ pub struct Sockets {
     poll: Poll,
     events: Events,
     listener: TcpListener,
-    /// When the last wait for events ended.
+    /// When the last wait for events ended, or should have if the process was paused.
     polled: Instant,
     /// If the listener may have another connection: the earliest time at which that can have come.
     visited_since: Option<Instant>,
@@ -127,7 +127,7 @@ impl Sockets {
             patience = Duration::ZERO;
         }
         // This fails only if a signal interrupts it, as the end of a pause does.
-        let mut timeout = patience;
+        let (started, mut timeout) = (Instant::now(), patience);
         while self.poll.poll(&mut self.events, Some(timeout)).is_err() {
             timeout = Duration::ZERO;
         }
@@ -135,7 +135,7 @@ impl Sockets {
         // already have sent its command again.
         let now = Instant::now();
         let earliest = now.min(self.polled + patience);
-        self.polled = now;
+        self.polled = now.min(started + patience);
 
         for event in &self.events {
             if event.token() == LISTENER {
