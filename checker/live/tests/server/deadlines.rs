@@ -11,6 +11,7 @@ use simulator::secs;
 
 use super::PROGRAM;
 use super::cluster::Cluster;
+use super::replacement::PROBE;
 use crate::database::TRANSACTIONS;
 use crate::protocol::{settled, talk};
 use crate::solution;
@@ -148,4 +149,28 @@ fn a_write_that_arrives_while_its_node_is_frozen_has_no_effect() {
     let reply = BufReader::new(stream).lines().next().unwrap().unwrap();
     assert!(reply.starts_with("-BUSY"), "{reply}");
     assert_eq!(count(cluster.port(0), "n"), 0);
+}
+
+#[test]
+fn a_node_that_is_stuck_in_a_callback_keeps_its_deadlines_and_drops_the_late_response() {
+    let cluster = Cluster::running(&PROBE);
+    let mut client = crate::connect(cluster.port(0)).unwrap();
+    assert!(
+        client
+            .ask(&["GET", "stall"])
+            .unwrap()
+            .starts_with("-TIMEOUT")
+    );
+    assert!(
+        client
+            .ask(&["GET", "incarnation"])
+            .unwrap()
+            .starts_with("-BUSY")
+    );
+
+    let reply = eventually(|| {
+        let reply = client.ask(&["GET", "incarnation"]).unwrap();
+        (!reply.starts_with('-')).then_some(reply)
+    });
+    assert_eq!(reply, "0");
 }

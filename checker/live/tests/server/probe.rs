@@ -36,6 +36,11 @@ impl Node for Database {
             "call" => format!("{call:?}").replace(|c: char| !c.is_ascii_digit(), ""),
             "now" => ctx.now().as_micros().to_string(),
             "incarnation" => ctx.incarnation().to_string(),
+            // To the runtime, this is like a slow sync.
+            "stall" => {
+                std::thread::sleep(simulator::secs(8));
+                "late".to_owned()
+            }
             "finish" => {
                 ctx.disk().write("rebuilt", &true);
                 ctx.disk().sync();

@@ -78,7 +78,7 @@ fn garbage_and_stale_blocks_behind_the_last_record_are_dropped() {
     tails.extend((0..50).map(|seed| {
         let mut random = Random::from_seed(seed);
         let garbage = (0..4_096).map(|_| random.below(256) as u8);
-        Vec::from_iter(garbage.chain([b'\n']))
+        Vec::from_iter(garbage.chain(*b"\n"))
     }));
 
     for tail in tails {

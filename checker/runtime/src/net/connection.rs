@@ -14,13 +14,13 @@ use super::access::{Access, Admission, NO_AUTH};
 use super::budget::{
     Budget, NO_ROOM_FOR_COMMAND, NO_ROOM_FOR_READ, NO_ROOM_FOR_WRITE, SMALL, STALL_TIME,
 };
-use super::deadline::{BUSY, Pace, START_DEADLINE};
+use super::deadline::{BUSY, Pace, REPLY_DEADLINE, START_DEADLINE, timeout};
 use super::decoder::Frame;
 use super::handshake::Caller;
 use super::input::Input;
 use super::service::Service;
 use super::session::{Session, Step};
-use super::{Command, MESSAGE, release_if_idle, unless_blocked};
+use super::{Command, MESSAGE, Ticket, release_if_idle, unless_blocked};
 use crate::Reply;
 use crate::system::SHORT_READ_DRAINS;
 
@@ -74,6 +74,7 @@ struct Current {
     /// Since when the client has waited for it.
     since: Instant,
     may_write: bool,
+    bytes_read: usize,
 }
 
 pub struct Connection {
@@ -88,7 +89,8 @@ pub struct Connection {
     /// Whether a write has begun since the client last had all its replies.
     has_written: bool,
 
-    token: Token,
+    /// That of the request that waits, or else of the next one.
+    ticket: Ticket,
     stream: TcpStream,
     opened: Instant,
     /// When it last began or finished sending a command, or read from its replies.
@@ -119,11 +121,15 @@ impl Connection {
             current: Current {
                 since: opened,
                 may_write: false,
+                bytes_read: 0,
             },
             follow_up: None,
             pace: Pace::new(opened),
             has_written: false,
-            token,
+            ticket: Ticket {
+                connection: token,
+                number: 0,
+            },
             stream,
             opened,
             active: Instant::now(),
@@ -152,7 +158,7 @@ impl Connection {
         }
     }
 
-    fn is_member(&self) -> bool {
+    pub fn is_member(&self) -> bool {
         matches!(self.role, Role::Member(_))
     }
 
@@ -245,8 +251,11 @@ impl Connection {
 
         let name = frame.iter().flatten().next();
         self.current = Current {
-            since: self.pace.waiting_since(arrived, self.session.patience()),
+            since: self
+                .pace
+                .on_command(arrived, self.input.queued, self.session.patience()),
             may_write: name.is_some_and(|name| turn.about.service.may_write(name)),
+            bytes_read: 0,
         };
         match self.session.take(frame, turn.about) {
             Step::Answer(bytes) => {
@@ -299,21 +308,40 @@ impl Connection {
 
     fn command(&self, words: Vec<String>) -> Command {
         Command {
-            client: self.token,
+            client: self.ticket,
             peer: self.sender(),
             words,
             is_from_library: self.session.is_library(),
             since: self.current.since,
+            bytes_read: self.current.bytes_read,
         }
     }
 
     /// Queues the answer to the command that waits, unless it needs another request.
-    pub fn answer(&mut self, reply: &Reply, about: &mut About, budget: &mut Budget) {
-        if let State::Busy(_) = self.state {
+    pub fn answer(
+        &mut self,
+        ticket: Ticket,
+        reply: &Reply,
+        about: &mut About,
+        budget: &mut Budget,
+    ) {
+        if ticket == self.ticket && matches!(self.state, State::Busy(_)) {
             let before = self.memory();
+            (self.ticket.number, self.follow_up) = (ticket.number + 1, None);
             self.resume(reply, about, *budget);
             budget.update(before, self.memory());
         }
+    }
+
+    /// When the command that waits gets its `TIMEOUT`.
+    pub fn deadline(&self) -> Option<Instant> {
+        let is_waiting = matches!(self.state, State::Busy(_)) && self.is_for_clients();
+        is_waiting.then(|| self.current.since + REPLY_DEADLINE)
+    }
+
+    pub fn time_out(&mut self, about: &mut About, budget: &mut Budget) {
+        let reply = timeout(about.service.timeout_note);
+        self.answer(self.ticket, &reply, about, budget);
     }
 
     fn resume(&mut self, reply: &Reply, about: &mut About, budget: Budget) {
@@ -331,6 +359,9 @@ impl Connection {
             Step::Pass(words) => {
                 self.state = State::Busy(words.iter().map(String::len).sum());
                 self.follow_up = Some(words);
+                if let Reply::Text(Some(response)) = reply {
+                    self.current.bytes_read += response.len();
+                }
             }
         }
     }

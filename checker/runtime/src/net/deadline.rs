@@ -10,10 +10,12 @@ use simulator::{ms, secs};
 
 use crate::Reply;
 
-/// A command that has not begun after this long gets [`BUSY`].
+/// A command that has not begun after this long gets [`BUSY`]. An event loop notices it within 100 ms.
 pub const START_DEADLINE: Duration = secs(2);
-/// One that has begun gets a [`timeout`] after this long. An event loop notices it within 100 ms.
-pub const REPLY_DEADLINE: Duration = ms(2_250);
+/// One that has begun gets a [`timeout`] after this long.
+pub const REPLY_DEADLINE: Duration = ms(2_150);
+/// What it takes to refuse one command of a pipeline, and for a client to read that.
+const REFUSAL_TIME: Duration = Duration::from_micros(10);
 
 /// Libraries do not retry on this word, unlike on `CLUSTERDOWN`, `TRYAGAIN` or `LOADING`. Some
 /// would send a whole pipeline again.
@@ -42,6 +44,8 @@ pub enum Patience {
 pub struct Pace {
     progressed: Instant,
     has_failed: bool,
+    /// The most commands that have waited since the last time that none did.
+    longest_queue: u32,
 }
 
 impl Pace {
@@ -49,14 +53,22 @@ impl Pace {
         Pace {
             progressed: opened,
             has_failed: false,
+            longest_queue: 0,
         }
     }
 
-    /// Since when the client has waited for a command whose bytes had arrived at this time.
-    pub fn waiting_since(&self, arrived: Instant, patience: Patience) -> Instant {
+    /// Takes a command whose bytes had arrived at this time, with about `queued` more behind it.
+    /// Returns the time from which its deadlines count.
+    pub fn on_command(&mut self, arrived: Instant, queued: u32, patience: Patience) -> Instant {
+        let longest = self.longest_queue.max(queued);
+        self.longest_queue = if queued == 0 { 0 } else { longest };
         match patience {
             Patience::PerReply => arrived.max(self.progressed),
-            Patience::PerPipeline => arrived,
+            // The last refusal must be in time, too.
+            Patience::PerPipeline => {
+                let reserve = (REFUSAL_TIME * longest).min(START_DEADLINE);
+                arrived.checked_sub(reserve).unwrap_or(arrived)
+            }
         }
     }
 
@@ -79,16 +91,27 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_pipeline_that_takes_long_to_refuse_is_refused_early_and_to_its_end() {
+        let arrived = Instant::now();
+        let mut pace = Pace::new(arrived);
+        let mut head_start =
+            |queued| arrived - pace.on_command(arrived, queued, Patience::PerPipeline);
+
+        let expected = [secs(1), secs(1), secs(1), Duration::ZERO];
+        assert_eq!([100_000, 1, 0, 0].map(&mut head_start), expected);
+    }
+
+    #[test]
     fn only_a_success_gives_the_rest_of_a_pipeline_more_time() {
         let arrived = Instant::now() - secs(1);
         let mut pace = Pace::new(arrived);
 
         pace.on_reply(&timeout(None));
         pace.on_client_ready();
-        assert_eq!(pace.waiting_since(arrived, Patience::PerReply), arrived);
+        assert_eq!(pace.on_command(arrived, 0, Patience::PerReply), arrived);
 
         pace.on_reply(&Reply::Ok);
-        assert!(pace.waiting_since(arrived, Patience::PerReply) > arrived);
-        assert_eq!(pace.waiting_since(arrived, Patience::PerPipeline), arrived);
+        assert!(pace.on_command(arrived, 0, Patience::PerReply) > arrived);
+        assert_eq!(pace.on_command(arrived, 0, Patience::PerPipeline), arrived);
     }
 }

@@ -20,6 +20,8 @@ pub struct Input {
     decoder: Decoder,
     /// How many bytes have arrived in all.
     pub received: u64,
+    /// About how many commands are waiting, by the lines that begin an array.
+    pub queued: u32,
     arrivals: VecDeque<Arrival>,
     /// If not, the next command is incomplete.
     pub may_hold_command: bool,
@@ -38,6 +40,10 @@ impl Input {
         self.bytes.extend_from_slice(bytes);
         self.received += bytes.len() as u64;
         self.may_hold_command = true;
+        if !self.decoder.is_trusted {
+            let starts = bytes.windows(2).filter(|pair| pair == b"\n*");
+            self.queued = self.queued.saturating_add(starts.count() as u32);
+        }
 
         let received = self.received;
         match self.arrivals.back_mut() {
@@ -53,6 +59,11 @@ impl Input {
         let frame = self.decoder.next(&mut rest)?;
         self.may_hold_command = frame.is_some() && !rest.is_empty();
         self.has_reservation &= frame.is_none();
+        self.queued = if self.may_hold_command {
+            self.queued.saturating_sub(1).max(1)
+        } else {
+            0
+        };
 
         let decoded = self.received - rest.len() as u64;
         self.used = self.bytes.len() - rest.len();

@@ -19,6 +19,7 @@ mod service;
 mod session;
 mod sockets;
 mod statistics;
+mod watchdog;
 
 use std::io::{self, ErrorKind};
 use std::time::Instant;
@@ -26,14 +27,15 @@ use std::time::Instant;
 use mio::Token;
 use simulator::NodeId;
 
-pub(crate) use self::about::RebuildReport;
 pub use self::about::Size;
-pub(crate) use self::deadline::{BUSY, REPLY_DEADLINE, START_DEADLINE, timeout};
+pub(crate) use self::about::{About, RebuildReport};
+pub(crate) use self::deadline::{BUSY, REPLY_DEADLINE, START_DEADLINE};
 pub use self::decoder::LARGEST_MESSAGE;
 pub(crate) use self::health::Health;
 pub use self::relay::{Errand, RELAY};
 pub use self::service::Service;
 pub use self::sockets::Sockets;
+pub(crate) use self::watchdog::WatchedSockets;
 use crate::Reply;
 
 /// The first word of a message between nodes. It is the only command without an answer.
@@ -47,9 +49,16 @@ const IDLE_BUFFER: usize = 16 << 10;
 
 const NO_PASSWORD: &str = "ERR there are no passwords; connect without one";
 
+/// Where an answer goes. One that comes after its deadline must not pass for that of a later command.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Ticket {
+    connection: Token,
+    number: u64,
+}
+
 /// A message, or a command that is not about the connection itself.
 pub struct Command {
-    pub client: Token,
+    pub client: Ticket,
     /// The node that has sent it, if any.
     pub peer: Option<NodeId>,
     /// There is at least one, and the first is in upper case.
@@ -58,6 +67,8 @@ pub struct Command {
     pub is_from_library: bool,
     /// Since when the client has waited for it.
     pub since: Instant,
+    /// The size of the responses to its earlier requests. Its own response may be as large.
+    pub bytes_read: usize,
 }
 
 /// The reply to a command that the contract does not accept.

@@ -35,7 +35,7 @@ pub fn start(service: Service, is_repeatable: fn(&[String]) -> bool) -> io::Resu
                 words,
                 since,
                 ..
-            } in sockets.receive(ms(100))
+            } in sockets.receive(ms(50))
             {
                 sockets.relay(Errand {
                     client,

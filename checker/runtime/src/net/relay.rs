@@ -7,15 +7,16 @@
 //! only reads and requests that have an id from `Contract::once`. Otherwise, it replies `UNKNOWN`
 //! or `TIMEOUT`.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use mio::{Token, Waker};
+use mio::Waker;
 use simulator::{NodeId, ms, secs};
 
+use super::Ticket;
 use super::deadline::{BUSY, REPLY_DEADLINE, START_DEADLINE, timeout};
 use super::handshake::{self, Caller};
 use super::service::Service;
@@ -44,7 +45,7 @@ const DOWN: &str = "BUSY no node could accept the command; it had no effect";
 
 /// A command to relay.
 pub struct Errand {
-    pub client: Token,
+    pub client: Ticket,
     pub words: Vec<String>,
     /// The node to ask first. Default: the one that answered last.
     pub node: Option<NodeId>,
@@ -62,19 +63,13 @@ pub struct Relay {
 
 struct Pool {
     errands: VecDeque<Errand>,
-    /// The clients that wait for a courier, and since when, by the number of its trip. A courier
-    /// can be late, for example while it looks up a name.
-    trips: BTreeMap<u64, (Token, Instant)>,
-    last_trip: u64,
-    timeout_note: Option<&'static str>,
     /// The last one is used first, so that the nodes have to remember few sessions.
     idle: Vec<Courier>,
     back: (Sender<Return>, Receiver<Return>),
     waker: Arc<Waker>,
 }
 
-/// With the number of its trip.
-type Return = (Courier, u64, Reply);
+type Return = (Courier, Ticket, Reply);
 
 /// Relays one command at a time, in a session of its own.
 struct Courier {
@@ -110,7 +105,7 @@ impl Relay {
     }
 
     /// Starts the errands that can start, and returns the answers to those that are over.
-    pub fn advance(&mut self) -> Vec<(Token, Reply)> {
+    pub fn advance(&mut self) -> Vec<(Ticket, Reply)> {
         let mut answers = self.stale_reads.advance();
         answers.extend(self.others.advance());
         answers
@@ -121,9 +116,6 @@ impl Pool {
     fn new(couriers: usize, service: &Service, waker: Arc<Waker>) -> Pool {
         Pool {
             errands: VecDeque::new(),
-            trips: BTreeMap::new(),
-            last_trip: 0,
-            timeout_note: service.timeout_note,
             idle: (0..couriers)
                 .map(|_| Courier::new(service.clone()))
                 .collect(),
@@ -137,17 +129,12 @@ impl Pool {
         let _ = self.waker.wake();
     }
 
-    fn advance(&mut self) -> Vec<(Token, Reply)> {
+    fn advance(&mut self) -> Vec<(Ticket, Reply)> {
         let mut answers = Vec::new();
-        for (courier, trip, reply) in self.back.1.try_iter() {
+        for (courier, client, reply) in self.back.1.try_iter() {
             self.idle.iter_mut().for_each(|it| it.node = courier.node);
             self.idle.push(courier);
-            answers.extend(self.trips.remove(&trip).map(|(client, _)| (client, reply)));
-        }
-
-        let is_late = |_: &u64, (_, since): &mut (Token, Instant)| since.elapsed() > REPLY_DEADLINE;
-        for (_, (client, _)) in self.trips.extract_if(.., is_late) {
-            answers.push((client, timeout(self.timeout_note)));
+            answers.push((client, reply));
         }
         self.errands.retain(|errand| {
             let has_time = errand.since.elapsed() < START_DEADLINE;
@@ -159,18 +146,13 @@ impl Pool {
             && let Some(errand) = self.errands.pop_front()
             && let Some(mut courier) = self.idle.pop()
         {
-            self.last_trip += 1;
-            let (trip, client, since) = (self.last_trip, errand.client, errand.since);
             let (back, waker) = (self.back.0.clone(), Arc::clone(&self.waker));
-            let service = courier.service.clone();
+            let (client, service) = (errand.client, courier.service.clone());
             let started = thread::Builder::new().spawn(move || {
                 let reply = courier.carry(&errand);
-                let _ = (back.send((courier, trip, reply)), waker.wake());
+                let _ = (back.send((courier, client, reply)), waker.wake());
             });
-
-            if started.is_ok() {
-                self.trips.insert(trip, (client, since));
-            } else {
+            if started.is_err() {
                 self.idle.push(Courier::new(service));
                 answers.push((client, Reply::error(BUSY)));
             }
@@ -330,7 +312,10 @@ mod tests {
         let mut courier = Courier::new(service);
         let session = courier.session;
         let reply = courier.carry(&Errand {
-            client: Token(0),
+            client: Ticket {
+                connection: mio::Token(0),
+                number: 0,
+            },
             words: vec![name.to_owned()],
             node: None,
             is_repeatable,

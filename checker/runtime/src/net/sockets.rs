@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, ErrorKind};
+use std::mem;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,13 +12,14 @@ use mio::net::{TcpListener, TcpStream};
 use mio::{Events, Interest, Poll, Token, Waker};
 use simulator::{NodeId, Time, ms};
 
-use super::Command;
 use super::about::About;
 use super::budget::Budget;
 use super::connection::{Connection, FULL, Role, Turn};
+use super::deadline::{BUSY, START_DEADLINE};
 use super::link::Link;
 use super::relay::{Errand, Relay};
 use super::service::Service;
+use super::{Command, Ticket};
 use crate::members::Members;
 use crate::{Reply, node_ids, system};
 
@@ -27,7 +29,8 @@ const WAKER: Token = Token(1);
 const FIRST_LINK: usize = 2;
 /// How many bytes are read from one connection before the others get their turn.
 const TURN: usize = 64 << 10;
-const LONG_ROUND: Duration = ms(50);
+/// After this long without a call of [`Sockets::receive`], the watchdog takes over.
+const LONG_ROUND: Duration = ms(100);
 const MOST_CLIENTS: u64 = 1_000;
 /// The file descriptors that clients cannot have: for the disk, peers, relays and surplus connections.
 const RESERVE: u64 = 128;
@@ -42,6 +45,10 @@ pub struct Sockets {
     listener: TcpListener,
     /// When the last wait for events ended, or should have if the process was paused.
     polled: Instant,
+    /// The same, but without the watchdog's waits.
+    attended: Instant,
+    /// The commands that the watchdog has taken.
+    set_aside: Vec<Command>,
     /// If the listener may have another connection: the earliest time at which that can have come.
     visited_since: Option<Instant>,
     budget: Budget,
@@ -77,6 +84,8 @@ impl Sockets {
             events: Events::with_capacity(2 * MOST_CLIENTS as usize),
             listener,
             polled: Instant::now(),
+            attended: Instant::now(),
+            set_aside: Vec::new(),
             visited_since: None,
             budget: Budget::default(),
             most_clients: most_clients(),
@@ -90,15 +99,59 @@ impl Sockets {
     /// Waits at most this long, and returns the commands that have arrived.
     pub fn receive(&mut self, mut patience: Duration) -> Vec<Command> {
         self.update_budget();
-        let mut connections = self.connections.values();
-        if self.visited_since.is_some() || connections.any(|it| it.is_ready(self.budget)) {
+        // What has arrived during a long round must not be confused with what arrives after it.
+        if self.attended.elapsed() > LONG_ROUND || self.has_work(|_| true) {
             patience = Duration::ZERO;
         }
+        if let Some(deadline) = self
+            .connections
+            .values()
+            .filter_map(Connection::deadline)
+            .min()
+        {
+            patience = patience.min(deadline.saturating_duration_since(Instant::now()));
+        }
         self.wait_for_events(patience);
+        self.attended = self.polled;
+
+        let mut commands = mem::take(&mut self.set_aside);
+        commands.append(&mut self.take_turns(|_| true));
+        commands
+    }
+
+    /// Gives clients the replies that need no node, and the errors that are due, if the node is
+    /// busy. Returns whether there is more to do.
+    pub(super) fn tend_if_neglected(&mut self) -> bool {
+        if self.attended.elapsed() <= LONG_ROUND {
+            return false;
+        }
+
+        let is_late = |command: &mut Command| command.since.elapsed() > START_DEADLINE;
+        for command in Vec::from_iter(self.set_aside.extract_if(.., is_late)) {
+            self.answer(command.client, &Reply::error(BUSY));
+        }
+
+        // The messages of peers stay in their sockets, where they need no memory.
+        let is_client = |connection: &Connection| !connection.is_member();
+        self.update_budget();
+        self.wait_for_events(Duration::ZERO);
+        let mut commands = self.take_turns(is_client);
+        self.set_aside.append(&mut commands);
+        self.flush();
+        self.has_work(is_client)
+    }
+
+    fn has_work(&self, gets_turn: fn(&Connection) -> bool) -> bool {
+        let is_ready = |connection| gets_turn(connection) && connection.is_ready(self.budget);
+        self.visited_since.is_some() || self.connections.values().any(is_ready)
+    }
+
+    fn take_turns(&mut self, gets_turn: fn(&Connection) -> bool) -> Vec<Command> {
         for (client, reply) in self.relay.advance() {
             self.answer(client, &reply);
         }
 
+        let now = Instant::now();
         let mut turn = Turn {
             vacancies: self.vacancies(),
             about: &mut self.about,
@@ -107,7 +160,13 @@ impl Sockets {
             commands: Vec::new(),
         };
         for connection in self.connections.values_mut() {
-            if connection.is_ready(turn.budget) {
+            if connection
+                .deadline()
+                .is_some_and(|deadline| deadline <= now)
+            {
+                connection.time_out(turn.about, &mut turn.budget);
+            }
+            if gets_turn(connection) && connection.is_ready(turn.budget) {
                 connection.take_turn(&mut turn);
             }
         }
@@ -121,17 +180,13 @@ impl Sockets {
         commands
     }
 
-    fn wait_for_events(&mut self, mut patience: Duration) {
-        // What has arrived during a long round must not be confused with what arrives after it.
-        if self.polled.elapsed() > LONG_ROUND {
-            patience = Duration::ZERO;
-        }
+    fn wait_for_events(&mut self, patience: Duration) {
         // This fails only if a signal interrupts it, as the end of a pause does.
         let (started, mut timeout) = (Instant::now(), patience);
         while self.poll.poll(&mut self.events, Some(timeout)).is_err() {
             timeout = Duration::ZERO;
         }
-        // After a slow sync or a pause, a client may have waited since the last look, and may
+        // After a pause, a client may have waited since the last look, and may
         // already have sent its command again.
         let now = Instant::now();
         let earliest = now.min(self.polled + patience);
@@ -174,9 +229,9 @@ impl Sockets {
     }
 
     /// Queues the answer to a client's command.
-    pub fn answer(&mut self, client: Token, reply: &Reply) {
-        if let Some(connection) = self.connections.get_mut(&client) {
-            connection.answer(reply, &mut self.about, &mut self.budget);
+    pub fn answer(&mut self, client: Ticket, reply: &Reply) {
+        if let Some(connection) = self.connections.get_mut(&client.connection) {
+            connection.answer(client, reply, &mut self.about, &mut self.budget);
         }
     }
 

@@ -43,8 +43,9 @@ impl<C: Contract> Runtime<'_, C> {
             command.words.drain(..3);
         }
         let from_dialog = dialog_request::<C>(&command.words);
+        let request_bytes: usize = command.words.iter().map(wire::encoded_length).sum();
         let waiting = Waiting {
-            bytes: command.words.iter().map(wire::encoded_length).sum(),
+            bytes: request_bytes + command.bytes_read,
             command,
             has_begun: false,
             needs_id: from_dialog.is_some() && id.is_none(),
@@ -134,7 +135,7 @@ impl<C: Contract> Runtime<'_, C> {
 
     pub(super) fn make_calls(&mut self) -> Result<(), Stop> {
         let mut begun = 0;
-        while begun < self.load.window(self.host.now())
+        while begun < self.load.window()
             && let Some((waiting, request)) = self.stale_reads.pop_front()
         {
             begun += 1;
@@ -198,9 +199,11 @@ impl<C: Contract> Runtime<'_, C> {
             )),
             words => C::response_to(words, response),
         };
-        if let Then::Reply(Reply::Text(Some(text))) = &then {
-            self.load.on_response(text.len(), self.host.now());
-        }
+        let bytes = match &then {
+            Then::Reply(Reply::Text(Some(text))) => text.len(),
+            _ => 0,
+        };
+        self.load.on_response(bytes, self.host.now());
         self.proceed(waiting, then);
         Ok(())
     }
@@ -209,18 +212,23 @@ impl<C: Contract> Runtime<'_, C> {
     pub(super) fn expire_requests(&mut self) {
         for queue in [&mut self.requests, &mut self.stale_reads] {
             queue.retain(|(waiting, _)| {
-                // The node has already responded to the earlier requests of such a command.
-                let stays = waiting.has_begun || waiting.command.since.elapsed() <= START_DEADLINE;
-                if !stays {
-                    let answer = Output::Answer(waiting.command.client, Reply::error(BUSY), None);
-                    self.host.outbox.output(answer);
+                let Command { client, since, .. } = waiting.command;
+                if waiting.has_begun {
+                    return since.elapsed() <= REPLY_DEADLINE;
                 }
-                stays
+
+                let has_time = since.elapsed() <= START_DEADLINE;
+                if !has_time {
+                    // This depends on no sync, so it need not wait in the outbox.
+                    let sockets = &self.host.network.sockets;
+                    sockets.lock().answer(client, &Reply::error(BUSY));
+                }
+                has_time
             });
         }
     }
 
-    /// Answers the commands that have waited too long for a response.
+    /// Frees the places of the calls whose connections have replied `TIMEOUT`.
     pub(super) fn expire_calls(&mut self) {
         let now = self.host.now();
         let is_late =
@@ -229,9 +237,6 @@ impl<C: Contract> Runtime<'_, C> {
             if !waiting.is_stale_read {
                 self.load.on_timeout(call, waiting.bytes, now);
             }
-            let reply = net::timeout(C::TIMEOUT_NOTE);
-            let answer = Output::Answer(waiting.command.client, reply, None);
-            self.host.outbox.output(answer);
         }
 
         if self.host.network.reaches_majority() {
@@ -253,6 +258,9 @@ impl<C: Contract> Runtime<'_, C> {
             }
         }
 
+        if !waiting.is_stale_read {
+            self.load.on_call(self.host.now());
+        }
         waiting.has_begun = true;
         self.calls.insert(call, waiting);
         self.handle(Cause::Call(call), Input::Request(call, request))
@@ -264,10 +272,6 @@ impl<C: Contract> Runtime<'_, C> {
             waiting.is_stale_read = C::is_stale_read(request);
         }
         let reply = match then {
-            // The node keeps asking for further requests.
-            Then::Ask(_) if waiting.has_begun && since.elapsed() > REPLY_DEADLINE => {
-                net::timeout(C::TIMEOUT_NOTE)
-            }
             Then::Ask(request) if waiting.is_stale_read => {
                 return self.stale_reads.push_back((waiting, request));
             }

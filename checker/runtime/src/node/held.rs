@@ -2,9 +2,7 @@
 
 use std::mem;
 
-use mio::Token;
-
-use crate::net::{Command, START_DEADLINE};
+use crate::net::{Command, START_DEADLINE, Ticket};
 
 #[derive(Default)]
 pub struct Held {
@@ -36,7 +34,7 @@ impl Held {
     }
 
     /// Drops the commands that can no longer begin in time, and returns their clients.
-    pub fn expire(&mut self) -> Vec<Token> {
+    pub fn expire(&mut self) -> Vec<Ticket> {
         let is_late = |command: &mut Command| command.since.elapsed() > START_DEADLINE;
         let stale_reads = self.stale_reads.extract_if(.., is_late);
         let late = stale_reads.chain(self.others.extract_if(.., is_late));

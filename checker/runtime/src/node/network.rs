@@ -16,7 +16,9 @@ use crate::control::{Setup, Stop};
 use crate::data_folder::{Contents, unusable};
 use crate::log::Reservation;
 use crate::membership::{Conflict, Membership, Observation, Phase, Reach, Rebuild};
-use crate::net::{Command, MESSAGE, RebuildReport, STATUS, Service, Sockets, probe};
+use crate::net::{
+    About, Command, MESSAGE, RebuildReport, STATUS, Service, Sockets, WatchedSockets, probe,
+};
 use crate::{Reply, node_ids, resp};
 
 /// After this long, a joining node says what it is waiting for.
@@ -33,7 +35,7 @@ This node had already started, because it reached no peer that knew better.
 Writes since then may be lost, and reads may have been wrong.";
 
 pub struct Network<'a> {
-    pub sockets: Sockets,
+    pub sockets: WatchedSockets,
     pub operator: Operator<'a>,
     pub membership: Membership,
     observations: Receiver<Observation>,
@@ -101,7 +103,7 @@ impl<'a> Network<'a> {
         };
 
         let mut network = Network {
-            sockets,
+            sockets: WatchedSockets::new(sockets).map_err(super::cannot_start_thread)?,
             operator,
             membership,
             observations,
@@ -137,7 +139,7 @@ impl<'a> Network<'a> {
         {
             self.hold_commands(setup, obstacle, TICK)?;
         }
-        self.sockets.flush();
+        self.sockets.lock().flush();
         Ok(())
     }
 
@@ -166,7 +168,7 @@ impl<'a> Network<'a> {
         for client in self.held.expire() {
             let error =
                 format!("BUSY this node has not started, so the command had no effect; {obstacle}");
-            self.sockets.answer(client, &Reply::Error(error));
+            self.sockets.lock().answer(client, &Reply::Error(error));
         }
 
         let wait = &mut self.wait;
@@ -184,7 +186,7 @@ impl<'a> Network<'a> {
     }
 
     pub fn hold(&mut self, command: Command) {
-        let is_stale_read = (self.sockets.about.service.is_stale_read)(&command.words);
+        let is_stale_read = (self.sockets.lock().about.service.is_stale_read)(&command.words);
         self.held.add(command, is_stale_read);
     }
 
@@ -207,7 +209,7 @@ impl<'a> Network<'a> {
         } else {
             Rebuild::Done
         };
-        if self.incarnation() > 0 && self.sockets.about.health.rebuild != rebuild {
+        if self.incarnation() > 0 && self.sockets.lock().about.health.rebuild != rebuild {
             self.membership.own.rebuild = rebuild;
             self.operator.on_rebuild(self.incarnation(), is_rebuilding);
             self.update_health(setup);
@@ -267,13 +269,15 @@ impl<'a> Network<'a> {
     }
 
     pub fn reaches_majority(&self) -> bool {
-        let health = &self.sockets.about.health;
+        let sockets = self.sockets.lock();
+        let health = &sockets.about.health;
         2 * health.missing() <= health.peers.len()
     }
 
     /// Updates what `INFO` and the log say about the peers.
     pub fn update_health(&mut self, setup: &Setup) {
-        let about = &mut self.sockets.about;
+        let mut sockets = self.sockets.lock();
+        let about = &mut sockets.about;
         for peer in node_ids(setup.members.addresses.len()) {
             if setup.unreachable.contains(&peer) {
                 about
@@ -295,14 +299,14 @@ impl<'a> Network<'a> {
         about.health.is_available = own.is_available;
         self.operator.on_health(setup, &about.health);
 
-        let report = self.rebuild_report();
+        let report = self.rebuild_report(about);
         self.operator
             .on_rebuild_report(&report, self.progress.is_some());
-        self.sockets.about.rebuild = report;
+        about.rebuild = report;
     }
 
-    fn rebuild_report(&self) -> RebuildReport {
-        let (about, membership) = (&self.sockets.about, &self.membership);
+    fn rebuild_report(&self, about: &About) -> RebuildReport {
+        let membership = &self.membership;
         let mut report = RebuildReport::default();
         if let Some(progress) = &self.progress {
             report.progress = Some(progress.describe(&about.size));
@@ -323,8 +327,8 @@ impl<'a> Network<'a> {
     }
 
     fn poll(&mut self, setup: &Setup, patience: Duration) -> Result<Vec<Command>, Stop> {
-        self.sockets.flush();
-        let mut commands = self.sockets.receive(patience);
+        self.sockets.lock().flush();
+        let mut commands = self.sockets.lock().receive(patience);
 
         while let Ok(observation) = self.observations.try_recv() {
             let peer = observation.peer;
@@ -346,7 +350,9 @@ impl<'a> Network<'a> {
             }
             STATUS => {
                 let json = serde_json::to_string(self.membership.status());
-                self.sockets.answer(command.client, &Reply::Text(json.ok()));
+                self.sockets
+                    .lock()
+                    .answer(command.client, &Reply::Text(json.ok()));
                 false
             }
             _ => true,
