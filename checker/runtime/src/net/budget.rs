@@ -3,7 +3,7 @@
 //!
 //! | in use | a connection that holds more than [`SMALL`] |
 //! |---|---|
-//! | under a half | reads whatever arrives |
+//! | under a half | reads whatever arrives, up to [`READ_AHEAD`] |
 //! | a half | reads only to finish a command, and loses what it has held for [`STALL_TIME`] |
 //! | three quarters | waits, unless it has already reserved room for its command |
 //! | all | gets an error in place of a large reply |
@@ -20,6 +20,9 @@ const BUDGET: usize = 128 << 20;
 pub const SMALL: usize = 16 << 10;
 /// What one command can take while it arrives. A buffer can have twice the size of its contents.
 pub const COMMAND_ROOM: usize = LARGEST_COMMAND + 2 * LARGEST_WORD;
+/// Some clients send a whole pipeline before they read, and would send it again if that stalled.
+/// Even at twice this size, one connection leaves the budget ample for the others.
+pub const READ_AHEAD: usize = 30 << 20;
 pub const STALL_TIME: Duration = START_DEADLINE;
 
 pub const NO_ROOM_FOR_COMMAND: &str = "OOM the node is short of memory for its clients, and this \
@@ -44,7 +47,6 @@ impl Budget {
         self.used = (self.used + after).saturating_sub(before);
     }
 
-    /// Some clients send a whole pipeline before they read, and would send it again if that stalled.
     pub fn is_ample(self) -> bool {
         self.used < BUDGET / 2
     }

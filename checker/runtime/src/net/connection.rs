@@ -1,7 +1,5 @@
 //! A connection that a client or a peer has opened. Nothing here blocks.
 
-use std::io::{Read, Write};
-use std::net::Shutdown;
 use std::time::{Duration, Instant};
 
 use mio::Token;
@@ -12,7 +10,7 @@ use simulator::{NodeId, secs};
 use super::about::About;
 use super::access::{Access, Admission, NO_AUTH};
 use super::budget::{
-    Budget, NO_ROOM_FOR_COMMAND, NO_ROOM_FOR_READ, NO_ROOM_FOR_WRITE, SMALL, STALL_TIME,
+    Budget, NO_ROOM_FOR_COMMAND, NO_ROOM_FOR_READ, NO_ROOM_FOR_WRITE, READ_AHEAD, SMALL, STALL_TIME,
 };
 use super::deadline::{BUSY, Pace, REPLY_DEADLINE, START_DEADLINE, timeout};
 use super::decoder::Frame;
@@ -20,9 +18,9 @@ use super::handshake::Caller;
 use super::input::Input;
 use super::service::Service;
 use super::session::{Session, Step};
-use super::{Command, MESSAGE, Ticket, release_if_idle, unless_blocked};
+use super::stream::Stream;
+use super::{Command, MESSAGE, Ticket};
 use crate::Reply;
-use crate::system::SHORT_READ_DRAINS;
 
 /// How long a surplus connection has to show that it is a peer's, and how long a client has to read its last answer.
 const GRACE: Duration = secs(1);
@@ -91,18 +89,11 @@ pub struct Connection {
 
     /// That of the request that waits, or else of the next one.
     ticket: Ticket,
-    stream: TcpStream,
+    stream: Stream,
     opened: Instant,
     /// When it last began or finished sending a command, or read from its replies.
     active: Instant,
     input: Input,
-    output: Vec<u8>,
-    /// If the socket may hold more bytes: the earliest time at which they can have arrived.
-    readable_since: Option<Instant>,
-    /// Whether the other side has closed it. No further event will say so.
-    is_ending: bool,
-    /// Whether all that it sent has been read.
-    has_ended: bool,
 }
 
 impl Connection {
@@ -130,24 +121,16 @@ impl Connection {
                 connection: token,
                 number: 0,
             },
-            stream,
+            stream: Stream::new(stream, opened),
             opened,
             active: Instant::now(),
             input: Input::default(),
-            output: Vec::new(),
-            readable_since: Some(opened),
-            is_ending: false,
-            has_ended: false,
         }
     }
 
     /// Takes an event that has happened at `earliest` or later.
     pub fn notice(&mut self, event: &Event, earliest: Instant) {
-        // On Windows, a read that would block causes another event for writing, so that alone must not cause a read.
-        if !self.has_ended && (event.is_readable() || event.is_read_closed() || event.is_error()) {
-            self.readable_since.get_or_insert(earliest);
-        }
-        self.is_ending |= event.is_read_closed();
+        self.stream.notice(event, earliest);
     }
 
     /// The node that sends its messages on this connection.
@@ -169,7 +152,7 @@ impl Connection {
             State::Busy(bytes) => bytes,
             _ => 0,
         };
-        self.input.memory() + self.session.memory() + request + self.output.capacity()
+        self.input.memory() + self.session.memory() + request + self.stream.output.capacity()
     }
 
     pub fn is_ready(&self, budget: Budget) -> bool {
@@ -177,11 +160,11 @@ impl Connection {
     }
 
     fn can_read(&self, budget: Budget) -> bool {
-        if self.readable_since.is_none() {
+        if !self.stream.is_readable() {
             return false;
         }
         if self.input.may_hold_command {
-            return budget.is_ample();
+            return budget.is_ample() && self.input.waiting() < READ_AHEAD;
         }
         !self.needs_reservation(budget) || budget.has_room_for_command()
     }
@@ -192,7 +175,7 @@ impl Connection {
     }
 
     fn can_decode(&self) -> bool {
-        self.input.may_hold_command && self.state == State::Open && self.output.len() < SMALL
+        self.input.may_hold_command && self.state == State::Open && self.stream.output.len() < SMALL
     }
 
     /// Reads once, and takes commands until one has to wait.
@@ -215,31 +198,23 @@ impl Connection {
     }
 
     fn read(&mut self, turn: &mut Turn) {
-        self.input.has_reservation |= self.needs_reservation(turn.budget);
-        let reads_freely = turn.budget.is_ample() || self.input.has_reservation || self.is_member();
-        let length = if reads_freely {
-            turn.buffer.len()
+        let has_reservation = self.input.has_reservation || self.needs_reservation(turn.budget);
+        let buffer = if turn.budget.is_ample() || has_reservation || self.is_member() {
+            &mut *turn.buffer
         } else {
-            SMALL
+            &mut turn.buffer[..SMALL]
         };
 
-        let buffer = &mut turn.buffer[..length];
-        let arrived = self.readable_since.take();
-        let count = match unless_blocked(self.stream.read(buffer)) {
-            Ok(Some(count)) => count,
-            Ok(None) => return,
-            Err(_) => return self.abandon(),
-        };
-        self.has_ended = count == 0;
-        if !self.has_ended && (count == length || self.is_ending || !SHORT_READ_DRAINS) {
-            self.readable_since = arrived;
-        }
-
-        if let (Some(arrived), State::Open | State::Busy(_)) = (arrived, self.state) {
-            if self.input.waiting() == 0 {
-                self.active = Instant::now();
+        match (self.stream.read(buffer), self.state) {
+            (Ok(Some((count, arrived))), State::Open | State::Busy(_)) => {
+                if self.input.waiting() == 0 {
+                    self.active = Instant::now();
+                }
+                self.input.push(&buffer[..count], arrived);
+                self.input.has_reservation = has_reservation;
             }
-            self.input.push(&buffer[..count], arrived);
+            (Ok(_), _) => {}
+            (Err(_), _) => self.abandon(),
         }
     }
 
@@ -299,7 +274,7 @@ impl Connection {
 
         match admission {
             Admission::Execute => return true,
-            Admission::Handshake(reply) => self.output.append(&mut reply.encode()),
+            Admission::Handshake(reply) => self.stream.output.append(&mut reply.encode()),
             Admission::Reply(reply) => self.reply(reply.encode(), turn.about, turn.budget),
             Admission::Reject(reply) => self.close(&reply),
         }
@@ -379,7 +354,7 @@ impl Connection {
         if self.is_for_clients() {
             about.statistics.count_reply(&bytes);
         }
-        self.output.append(&mut bytes);
+        self.stream.output.append(&mut bytes);
     }
 
     /// Whether its commands come from clients, directly or through a relay.
@@ -395,9 +370,9 @@ impl Connection {
         }
 
         self.session.shed();
-        if self.output.len() >= SMALL && !self.has_written {
+        if self.stream.output.len() >= SMALL && !self.has_written {
             // An error cannot follow half of a reply.
-            self.output = Vec::new();
+            self.stream.output = Vec::new();
             self.stop_executing();
         } else if !self.input.may_hold_command
             && self.input.waiting() + self.session.memory() > SMALL
@@ -412,7 +387,7 @@ impl Connection {
     /// Queues a last answer. No further command is carried out.
     pub fn close(&mut self, reply: &Reply) {
         if self.state == State::Open {
-            self.output.append(&mut reply.encode());
+            self.stream.output.append(&mut reply.encode());
             self.stop_executing();
         }
     }
@@ -423,8 +398,8 @@ impl Connection {
 
     /// The socket has failed. A request that is under way stays in the budget until it is answered.
     fn abandon(&mut self) {
-        (self.input, self.output) = (Input::default(), Vec::new());
-        (self.readable_since, self.has_ended) = (None, true);
+        self.input = Input::default();
+        self.stream.abandon();
     }
 
     /// Hands as much output as possible to the kernel, and returns whether the connection is still needed.
@@ -441,36 +416,31 @@ impl Connection {
 
         let is_probe = self.role == Role::Member(Caller::Probe);
         match self.state {
-            _ if self.has_ended && self.is_member() => false,
+            _ if self.stream.has_ended && self.is_member() => false,
             _ if is_probe && self.active.elapsed() > PROBE_IDLE_TIME => false,
-            _ if !self.output.is_empty() => true,
-            State::Open => self.input.may_hold_command || !self.has_ended,
+            _ if !self.stream.output.is_empty() => true,
+            State::Open => self.input.may_hold_command || !self.stream.has_ended,
             State::Busy(_) => true,
             State::Closing => {
                 self.state = State::Closed(Instant::now());
-                self.stream.shutdown(Shutdown::Write).is_ok()
+                self.stream.end_output().is_ok()
             }
-            State::Closed(since) => !self.has_ended && since.elapsed() < GRACE,
+            State::Closed(since) => !self.stream.has_ended && since.elapsed() < GRACE,
         }
     }
 
     fn write(&mut self) {
-        let was_held_up = self.output.len() >= SMALL;
-        // On Windows, only a write that would block causes an event when there is room again.
-        while !self.output.is_empty() {
-            match unless_blocked(self.stream.write(&self.output)) {
-                Ok(Some(count @ 1..)) => self.output.drain(..count),
-                Ok(_) => break,
-                Err(_) => return self.abandon(),
-            };
-            self.active = Instant::now();
+        let was_held_up = self.stream.output.len() >= SMALL;
+        match self.stream.write() {
+            Ok(true) => self.active = Instant::now(),
+            Ok(false) => {}
+            Err(_) => return self.abandon(),
         }
-        release_if_idle(&mut self.output);
 
-        if was_held_up && self.output.len() < SMALL {
+        if was_held_up && self.stream.output.len() < SMALL {
             self.pace.on_client_ready();
         }
-        if self.state == State::Open && self.output.is_empty() && self.input.waiting() == 0 {
+        if self.state == State::Open && self.stream.output.is_empty() && self.input.waiting() == 0 {
             self.has_written = false;
         }
     }

@@ -19,6 +19,7 @@ mod service;
 mod session;
 mod sockets;
 mod statistics;
+mod stream;
 mod watchdog;
 
 use std::io::{self, ErrorKind};

@@ -208,7 +208,7 @@ impl<C: Contract> Runtime<'_, C> {
         Ok(())
     }
 
-    /// Answers the commands that have waited too long for their turn.
+    /// Answers the commands that have waited too long for their turn, or would only hold up others.
     pub(super) fn expire_requests(&mut self) {
         for queue in [&mut self.requests, &mut self.stale_reads] {
             queue.retain(|(waiting, _)| {
@@ -217,13 +217,14 @@ impl<C: Contract> Runtime<'_, C> {
                     return since.elapsed() <= REPLY_DEADLINE;
                 }
 
-                let has_time = since.elapsed() <= START_DEADLINE;
-                if !has_time {
+                let is_refused = !waiting.is_stale_read && self.load.refuses(waiting.bytes);
+                let stays = since.elapsed() <= START_DEADLINE && !is_refused;
+                if !stays {
                     // This depends on no sync, so it need not wait in the outbox.
                     let sockets = &self.host.network.sockets;
                     sockets.lock().answer(client, &Reply::error(BUSY));
                 }
-                has_time
+                stays
             });
         }
     }

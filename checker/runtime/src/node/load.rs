@@ -88,13 +88,14 @@ impl Load {
         largest.map_or(MOST_OPEN, |(bytes, _)| (MOST_RESPONSE_BYTES / bytes).max(1))
     }
 
+    /// Whether a request is large, while the design is still working on others that have timed out.
+    /// It would finish none of them if more kept coming.
+    pub fn refuses(&self, bytes: usize) -> bool {
+        bytes > MOST_OPEN_BYTES && self.timed_out_bytes > MOST_OPEN_BYTES
+    }
+
     /// Whether a request of this size can join open calls of these sizes.
     pub fn has_room(&self, bytes: usize, open: impl Iterator<Item = usize>, now: Time) -> bool {
-        // The design is still working on those, and would finish none if more kept coming.
-        if bytes > MOST_OPEN_BYTES && self.timed_out_bytes > MOST_OPEN_BYTES {
-            return false;
-        }
-
         let (count, open_bytes) = open.fold((0, 0), |(count, sum), size| (count + 1, sum + size));
         if count == 0 {
             return true;
@@ -155,7 +156,7 @@ mod tests {
     #[test]
     fn a_large_call_that_has_timed_out_holds_up_only_large_ones_until_its_response() {
         let mut load = Load::default();
-        let has_room = |load: &Load, bytes| load.has_room(bytes, [].into_iter(), Time::ZERO);
+        let has_room = |load: &Load, bytes| !load.refuses(bytes);
 
         load.on_timeout(7, 1 << 20, Time::ZERO);
         assert!(has_room(&load, 10) && !has_room(&load, 1 << 20));
