@@ -396,7 +396,7 @@ impl Connection {
         (self.state, self.input) = (State::Closing, Input::default());
     }
 
-    /// The socket has failed. A request that is under way stays in the budget until it is answered.
+    /// The socket has failed. A request that is in progress stays in the budget until it is answered.
     fn abandon(&mut self) {
         self.input = Input::default();
         self.stream.abandon();
