@@ -115,7 +115,7 @@ impl Conflict {
             }
             Problem::EmptyAfterUpgrade if !remedy.allows_replacement() => {
                 "Check `--data`, and start this node on the folder that it last used. If it has\n\
-                 never run, start it once with the program of 0.1.5."
+                 never run, start it once on an empty folder with the program of 0.1.5."
             }
             Problem::Diverged => {
                 "Check `--data`, and start this node on its current folder. If the others have\n\
