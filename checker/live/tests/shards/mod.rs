@@ -27,7 +27,7 @@ fn write(port: u16, first_id: usize, written: &AtomicUsize, is_over: &AtomicBool
         let line = format!("-c -p {port} INCRBY a 1 ID {id}");
         let total = eventually(|| {
             let (_, text) = finish(Command::new("redis-cli").args(line.split(' ')));
-            let is_busy = ["TIMEOUT", "BUSY", "UNKNOWN", "CLUSTERDOWN"];
+            let is_busy = ["TIMEOUT", "BUSY", "UNKNOWN"];
             let is_busy = is_busy.iter().any(|word| text.starts_with(word));
             (!is_busy).then(|| text.parse().expect(&text))
         });

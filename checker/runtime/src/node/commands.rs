@@ -104,8 +104,10 @@ impl<C: Contract> Runtime<'_, C> {
             return Some(Room::Free);
         }
         let network = &self.host.network;
-        if !network.membership.may_write() || self.load.has_backlog() && !network.reaches_majority()
-        {
+        if !network.membership.may_write() {
+            return None;
+        }
+        if self.load.has_backlog() && !network.reaches_majority() {
             return None;
         }
 
