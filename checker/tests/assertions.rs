@@ -185,7 +185,7 @@ fn a_broken_assertion_leads_to_its_rule_in_a_guide() {
     let variable = format!("CARGO_TARGET_DIR={}", target().display());
     let tmux = Tmux::watch(&reader.course.path(""), &[&variable]);
     tmux.shows(&[], &["Rule: Ask only once.", "press p", "3/3 points"]);
-    let page = tmux.shows(&["t"], &["So ask only once"]);
+    let page = tmux.shows(&["p"], &["So ask only once"]);
     assert!(page.starts_with("## Step 2: Ask"), "{page}");
 }
 

@@ -439,16 +439,16 @@ fn enter_compiles_and_grades_again() {
     let terminal = Tmux::watch(course.root(), &[]);
     terminal.shows(&[], &["it is 100", "0/5 points"]);
     course.write("extra", "1");
-    terminal.shows(&["Enter"], &["it is 101", "0/5 points"]);
+    terminal.shows(&["r"], &["it is 101", "0/5 points"]);
     course.write("options", "--cfg more");
-    terminal.shows(&["Enter"], &["it is 201", "0/5 points"]);
+    terminal.shows(&["r"], &["it is 201", "0/5 points"]);
 
     // Now every build needs cargo.
     let body = r#"let _ = env!("CARGO"); if cfg!(more) { 300 } else { 400 }"#;
     course.write(CODE, &code(body));
     terminal.shows(&[], &["it is 300", "0/5 points"]);
     course.write("options", "");
-    terminal.shows(&["Enter"], &["it is 400", "0/5 points"]);
+    terminal.shows(&["r"], &["it is 400", "0/5 points"]);
 }
 
 #[test]

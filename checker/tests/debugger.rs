@@ -43,7 +43,7 @@ fn a_row_leads_to_its_line_in_the_editor_in_both_modes() {
         );
         tmux.shows(&["e"], &[&format!("at +{line}")]);
         tmux.shows(&["q", "Enter"], &["kiosk at 0 ms"]);
-        tmux.shows(&["?", "?"], &["undo the last jump"]);
+        tmux.shows(&["?", "?"], &["go back one step"]);
         assert_eq!(course.read(&format!("{folder}/typed")), "q\n");
     }
 }

@@ -213,23 +213,22 @@ fn watch_mode_goes_where_the_reader_likes() {
     );
     tmux.shows(&["i"], &["Contract  exercises/basics/answer/src/api.rs"]);
 
-    tmux.shows(&["Space"], &["it is 41"]);
+    tmux.shows(&["Escape"], &["it is 41"]);
     scratch.write(
         "book/src/basics/answer.md",
         "<details><summary>Trap</summary>Hidden</details>",
     );
-    let page = if cfg!(target_os = "macos") { "t" } else { "p" };
     assert!(
         !tmux
-            .shows(&[page], &["[1] Trap (folded)"])
+            .shows(&["p"], &["[1] Trap (folded)"])
             .contains("Hidden")
     );
     tmux.shows(&["1"], &["Hidden"]);
     tmux.shows(&["Left"], &["# A lesson"]);
     // This book cannot be built. Watch mode shows the message, and gets the keys back.
-    let message = tmux.shows(&["b"], &["Press any other key to return."]);
+    let message = tmux.shows(&["o"], &["Press esc to return."]);
     assert!(!message.contains("it is 41"), "{message}");
-    tmux.shows(&["Space"], &["it is 41", "answer: 0/5 points"]);
+    tmux.shows(&["Escape"], &["it is 41", "answer: 0/5 points"]);
     tmux.press(&["q"], "exit code 0");
     assert_eq!(current(&scratch), "answer");
 }
@@ -334,9 +333,9 @@ fn the_reader_can_read_on_during_the_extended_search() {
     scratch.write("hold", "");
     scratch.answer("answer", "1003");
     let tmux = testkit::Tmux::small(scratch.root(), &[]);
-    tmux.shows(&[], &[SO_FAR, "n to read the next one", BAR]);
-    tmux.shows(&["n"], &["The next page", BAR]);
-    tmux.shows(&["q"], &[SO_FAR]);
+    tmux.shows(&[], &[SO_FAR, "press p to read on", BAR]);
+    tmux.shows(&["p", "Right", "Right"], &["The next page", BAR]);
+    tmux.shows(&["Escape"], &[SO_FAR]);
     assert_eq!(current(&scratch), "answer");
 
     // A save does not wait for the search.
@@ -358,7 +357,6 @@ fn searching(scratch: &Scratch) -> testkit::Tmux {
     let parts = std::fs::File::options().create(true).append(true).open("../../../parts");
     std::io::Write::write_all(&mut parts.unwrap(), b"x").unwrap();
     42"#;
-    scratch.write("book/src/basics/second.md", "# The next page\n");
     scratch.write("hold", "");
     scratch.answer("answer", body);
     let tmux = testkit::Tmux::watch(scratch.root(), &["FAULTLINE_SEARCH_SECONDS=0"]);
@@ -383,7 +381,7 @@ fn has_searched_once(scratch: &Scratch) -> bool {
 #[ignore = "slow: builds a course, and needs tmux"]
 fn a_pass_is_announced_in_every_view_and_comes_before_the_next_exercise() {
     for (key, view) in [
-        ("n", "The next page"),
+        ("p", "# An exercise"),
         ("h", "A nudge."),
         ("l", "enter open"),
     ] {
@@ -407,13 +405,13 @@ fn the_search_goes_on_when_the_reader_moves_on() {
     let tmux = searching(&scratch);
     let file = scratch.learner_file("answer");
     fs::write(&file, fs::read_to_string(&file).unwrap() + "// Done.\n").unwrap();
-    tmux.shows(&["n", "n"], &["still being checked"]);
+    tmux.shows(&["n"], &["still being checked"]);
     let screen = tmux.shows(&["n"], &["second: 0/5 points"]);
     assert!(!screen.contains("longer search"), "{screen}");
 
     // Coming back does not start it over.
     tmux.shows(&["l", "Up", "Enter"], &["longer search: 0%"]);
-    tmux.shows(&["n", "n", "n"], &["second: 0/5 points"]);
+    tmux.shows(&["n", "n"], &["second: 0/5 points"]);
     release(&scratch);
     tmux.shows(&[], &["✓ Passed answer: 5/5 points. Press y"]);
     assert_eq!(current(&scratch), "second");
@@ -429,7 +427,7 @@ fn the_search_goes_on_when_the_reader_moves_on() {
 fn a_search_that_was_left_behind_starts_again_after_a_restart() {
     let scratch = course();
     let tmux = searching(&scratch);
-    tmux.shows(&["n", "n", "n"], &["second: 0/5 points"]);
+    tmux.shows(&["n", "n"], &["second: 0/5 points"]);
     tmux.shows(&["q"], &["exit code 0"]);
     drop(tmux);
 
@@ -450,7 +448,7 @@ fn a_comment_does_not_start_the_search_over() {
 
     fs::write(&file, format!("// During the search.\n{code}")).unwrap();
     tmux.shows(&["h"], &["A nudge."]);
-    tmux.shows(&["Space"], &["longer search: 0%"]);
+    tmux.shows(&["Escape"], &["longer search: 0%"]);
     release(&scratch);
     tmux.shows(&[], &["5/5 points", "Passed. Press n"]);
 
@@ -564,7 +562,7 @@ fn keys_open_any_fold_and_turn_the_pages_of_the_route() {
     let tmux = testkit::Tmux::small(scratch.root(), &[]);
     tmux.shows(&[], &["answer: 0/5 points"]);
 
-    tmux.shows(&["t"], &["[01] Layer (folded)", "01-12 unfold"]);
+    tmux.shows(&["p"], &["[01] Layer (folded)", "01-12 unfold"]);
     tmux.shows(&["1", "0"], &["Secret 10.", "[01] Layer (folded)"]);
     // Any other key discards a first digit.
     tmux.shows(

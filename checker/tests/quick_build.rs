@@ -163,7 +163,7 @@ fn the_optimized_build_blocks_neither_saves_nor_cargo_and_is_made_once() {
     until(|| !is_optimizing(&course));
     let said = cargo_build(&course, "simulator");
     assert!(!said.contains("Compiling"), "{said}");
-    terminal.shows(&["Enter"], &["it is 202"]);
+    terminal.shows(&["r"], &["it is 202"]);
     let builds = fs::read_to_string(course.root().join("optimized")).unwrap();
     assert_eq!(builds, "once\n");
 }

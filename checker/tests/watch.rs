@@ -23,6 +23,9 @@ const DEADLINE: Duration = Duration::from_secs(120);
 /// The last key, by which one knows that a picture is complete.
 const KEYS: &str = "  q quit";
 
+/// Backspace works like esc, which a terminal would combine with the next key.
+const BACK: &str = "\x7f";
+
 struct Terminal {
     master: Arc<Pty>,
     child: Child,
@@ -323,7 +326,7 @@ fn an_endless_loop_is_named_and_keys_work_meanwhile() {
     );
     terminal.press("l");
     terminal.wait_for(&["A scratch course", "→", KEYS]);
-    terminal.press(" ");
+    terminal.press(BACK);
     terminal.wait_for(&[
         "`on_request` on n0 was still running at the time limit.",
         KEYS,
@@ -406,8 +409,8 @@ fn a_save_does_not_close_a_story() {
     scratch.answer("answer", "41 +");
     terminal.wait_for(&["expected expression", "d last story"]);
     terminal.press("d");
-    terminal.wait_for(&["it is 41", "Press any other key to return."]);
-    terminal.press(" ");
+    terminal.wait_for(&["it is 41", "Press esc to return."]);
+    terminal.press(BACK);
     scratch.answer("answer", "40");
     terminal.wait_for(&["it is 40", "0/5 points"]);
 
@@ -416,7 +419,7 @@ fn a_save_does_not_close_a_story() {
     let basics = terminal.wait_for(&["select a row", "Press ? again for all keys."]);
     assert!(!basics.contains("gdb"), "{basics}");
     terminal.press("?");
-    terminal.wait_for(&["undo the last jump", "gdb"]);
+    terminal.wait_for(&["go back one step", "gdb"]);
     terminal.press("?");
     scratch.answer("answer", "39");
     terminal.wait_for(&["call Ask", "✗ answer: 0/5 points. Press esc"]);
@@ -468,30 +471,10 @@ fn an_exercise_is_skipped_only_when_asked_twice() {
     terminal.wait_for(&["not implemented yet", KEYS]);
     terminal.press("n");
     terminal.wait_for(&["You have not passed this exercise yet.", KEYS]);
-    terminal.press("x");
+    terminal.press(BACK);
     terminal.wait_for(&["The answer · exercise 1 of 2", "not implemented yet", KEYS]);
     terminal.press("nn");
     terminal.wait_for(&["The second · exercise 2 of 2", "not implemented yet", KEYS]);
-    terminal.press("q");
-    assert_eq!(terminal.end(), 0);
-}
-
-#[test]
-#[ignore = "slow: builds a course"]
-fn a_failure_is_replayed_by_a_key() {
-    let scratch = Scratch::new(60);
-    let mut terminal = Terminal::start(&scratch);
-    terminal.wait_for(&["not implemented yet", KEYS]);
-    scratch.answer("answer", "41");
-    terminal.wait_for(&["it is 41", "answer: 0/5 points", KEYS]);
-    terminal.press("r");
-    terminal.wait_for(&["it is 41", "Press any other key to return.", KEYS]);
-    terminal.press(" ");
-    terminal.wait_for(&["answer: 0/5 points", KEYS]);
-    scratch.answer("answer", "42");
-    terminal.wait_for(&["answer: 5/5 points", KEYS]);
-    terminal.press("r");
-    terminal.wait_for(&["There is no failure to replay", KEYS]);
     terminal.press("q");
     assert_eq!(terminal.end(), 0);
 }
@@ -546,13 +529,14 @@ fn the_rest_is_a_key_away() {
         "A nudge.",
         "Press h for",
     ]);
-    terminal.press("  ");
-    terminal.wait_for(&["n0 at 0 ms: call Ask", "Press any other key to return."]);
-    terminal.press(" ");
+    terminal.press(BACK);
+    terminal.press("\r");
+    terminal.wait_for(&["n0 at 0 ms: call Ask", "Press esc to return."]);
+    terminal.press(BACK);
     terminal.resize(80, 14);
     terminal.wait_for(&["f failure 2/2", KEYS]);
     terminal.press(&format!("d{}", "j".repeat(60)));
-    terminal.wait_for(&["✗ the answer is right", "Press any other key to return."]);
+    terminal.wait_for(&["✗ the answer is right", "Press esc to return."]);
 }
 
 #[test]
@@ -593,11 +577,11 @@ fn the_screen_follows_a_resize_and_survives_any_size() {
     terminal.wait_for(&["it is 41", "0/5 points"]);
     for (cols, rows) in [(2, 2), (200, 3), (5, 60)] {
         terminal.resize(cols, rows);
-        terminal.press("hj lj ajwum");
+        terminal.press("hj\x7flj\x7fajw\r");
     }
     terminal.resize(40, 8);
     // Whether those keys reached the table depends on when each resize arrived.
-    terminal.press("\x1b");
+    terminal.press(&BACK.repeat(4));
     terminal.wait_for(&[
         "it is 41",
         "call Ask",
@@ -660,7 +644,7 @@ fn equal_contents_are_graded_again_only_when_asked() {
     terminal.wait_for(&["it is 41", "0/5 points", KEYS]);
     assert!(attempts(1));
     scratch.answer("answer", "41");
-    terminal.press("\r");
+    terminal.press("r");
     until(|| attempts(2));
     scratch.answer("answer", "42");
     terminal.wait_for(&["answer: 5/5 points", KEYS]);
@@ -776,7 +760,7 @@ fn help_explains_the_screen_that_is_showing_and_returns_to_it() {
         terminal.wait_for(&[screen, "h hint", KEYS]);
         terminal.press("?");
         terminal.wait_for(&[help, "Press esc to return."]);
-        terminal.press(" ");
+        terminal.press(BACK);
         terminal.wait_for(&[screen, KEYS]);
     }
 }
@@ -788,11 +772,11 @@ fn a_key_for_something_that_the_exercise_lacks_causes_no_error() {
     scratch.answer("answer", "42");
     let mut terminal = Terminal::start(&scratch);
 
-    for keys in ["c", "w", "b", "?c"] {
+    for keys in ["c", "x", "b", "?c"] {
         terminal.wait_for(&["Passed.", KEYS]);
         terminal.press(keys);
-        terminal.wait_for(&["Only some exercises have", "any other key"]);
-        terminal.press(" ");
+        terminal.wait_for(&["Only some exercises have", "Press esc to return."]);
+        terminal.press(BACK);
     }
     assert!(!terminal.saw("error"));
 }
@@ -806,5 +790,5 @@ fn drawing_does_not_read_the_progress_file() {
 
     scratch.write(".faultline/progress.toml", "not TOML");
     terminal.press("i");
-    terminal.wait_for(&["exercise 1 of 2", "Press any other key to return."]);
+    terminal.wait_for(&["exercise 1 of 2", "Press esc to return."]);
 }

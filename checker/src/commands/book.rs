@@ -68,7 +68,7 @@ pub fn book_as_text(course: &Course, args: &BookArgs, out: &mut dyn Write) -> Re
 fn footer(course: &Course, progress: &Progress, path: &Path) -> String {
     let mut text = String::new();
     if text::fold_count(&course.root, path) > 0 {
-        text += "To open a fold, run `cargo checker`, press `t`, turn to this page with ← or →, \
+        text += "To open a fold, run `cargo checker`, press `p`, turn to this page with ← or →, \
                  and type the fold's number. ";
     }
     text += "For the full book in a browser, with its figures, run `cargo checker book`.\n\n";

@@ -37,11 +37,6 @@ pub fn open(file: &Path) -> Opened {
     }
 }
 
-/// Whether there is a browser to try.
-pub(crate) fn has_browser() -> bool {
-    has_display() || !browsers().is_empty()
-}
-
 /// Whether `BROWSER` probably passes addresses on to another machine, as it does in VS Code's containers and SSH sessions.
 pub(crate) fn is_browser_remote() -> bool {
     let signs = [

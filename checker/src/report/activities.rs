@@ -33,21 +33,6 @@ pub(crate) enum Activity {
 }
 
 impl Activity {
-    /// Its key in watch mode.
-    pub fn key(self) -> Option<char> {
-        match self {
-            Activity::Costs => Some('c'),
-            Activity::WhatIf => Some('w'),
-            Activity::Hunt => Some('b'),
-            Activity::Sabotage => Some('s'),
-            Activity::Live
-            | Activity::Play
-            | Activity::Quiz
-            | Activity::RouteQuiz
-            | Activity::Compare => None,
-        }
-    }
-
     pub fn label(self) -> &'static str {
         match self {
             Activity::Costs => "Costs",

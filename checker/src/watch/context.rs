@@ -1,7 +1,5 @@
 //! What the screen needs to know from files. It is read when something changes, so that drawing reads nothing.
 
-use std::path::PathBuf;
-
 use crate::progress::{self, Progress};
 use crate::report::{self, Activities};
 use course::model::{Course, Exercise};
@@ -19,23 +17,17 @@ pub struct Context {
     pub reading: Vec<String>,
     pub steps: Steps,
     pub activities: Activities,
-    /// The page of the exercise that follows on the reader's path.
-    pub next_page: Option<PathBuf>,
     pub closing_page: Option<&'static str>,
 }
 
 impl Context {
     pub fn read(course: &Course, exercise: &Exercise, progress: Progress) -> Context {
-        let next = progress
-            .after(course, exercise)
-            .filter(|next| next.id != exercise.id);
         Context {
             is_last: false,
             is_untouched: false,
             reading: report::reading(course, exercise, &progress),
             steps: Steps::read(exercise),
             activities: Activities::for_reader(&course.root, course.edition, exercise),
-            next_page: next.and_then(|next| next.page.clone()),
             closing_page: report::closing_page(course),
             progress,
         }

@@ -68,12 +68,12 @@ impl Inspection {
         self.wants_call || self.debugger.as_ref().is_some_and(|it| it.is_in_use)
     }
 
-    /// What `c` does or waits for, if there is a chart.
+    /// The key that leads from the chart to a call or back, or what it waits for, if there is a chart.
     pub fn chart_key(&self) -> Option<&'static str> {
         self.has_chart()
             .then_some(match (self.wants_call, &self.debugger, &self.analysis) {
-                (false, ..) => "c one failed call",
-                (true, Some(_), _) => "c chart",
+                (false, ..) => "enter one failed call",
+                (true, Some(_), _) => "esc chart",
                 (true, None, None) => "tracing a call…",
                 (true, None, Some(_)) => "no call to show",
             })

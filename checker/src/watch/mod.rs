@@ -5,7 +5,7 @@
 //! over the terminal between two sessions. The `chooser` and a save `elsewhere` lead to another exercise. After a
 //! pass, `search` tries more seeds. After a failure, an `inspection` analyzes it, and the `debugger` shows its rows.
 //! The `context` holds what the screen needs from files. A `grading` goes on when it is `left_behind`, or after an edit
-//! that leaves the `same_code`. `notices` tell of results that are not on the page.
+//! that leaves the `same_code`. `notices` tell of results that are not on the page. The `keymap` has each screen's keys.
 
 mod changes;
 mod chooser;
@@ -15,6 +15,7 @@ mod elsewhere;
 mod game;
 mod grading;
 mod inspection;
+mod keymap;
 mod left_behind;
 mod notices;
 mod page;

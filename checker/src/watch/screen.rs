@@ -1,7 +1,5 @@
 //! The screen of watch mode: a page that scrolls, and below it the score and the keys. It always fits the terminal.
 
-use std::path::Path;
-
 use colored::Colorize;
 
 use super::chooser::Chooser;
@@ -19,7 +17,7 @@ use story::text::{count, fit, wrap};
 const TALL: usize = 36;
 
 /// The keys and their actions.
-const KEYS: &str = "n next   h hint   p page   l list   r replay   o picture   ? help   q quit";
+const KEYS: &str = "n next   h hint   p page   l list   o picture   ? help   q quit";
 /// The same for a narrow terminal.
 const FEW_KEYS: &str = "h hint  ? help  q quit  n next  p page  l list";
 /// The same after a pass.
@@ -32,27 +30,26 @@ const THEN_COSTS: &str = "Then press c for your costs and a target, and n to mov
 
 const SO_FAR: &str = "Nothing has failed so far. A longer search is running.";
 const READ_ON: &str = "Meanwhile, press p to read on.";
-const READ_AHEAD: &str = "Meanwhile, press p for this exercise's page, or n to read the next one.";
 
 const CHOOSE: &str = "↑ ↓ choose   enter open   esc return";
 
-const BOOK_KEYS: &str = "← → other pages  b browser  h hint  ? help";
+const BOOK_KEYS: &str = "← → other pages  o browser  h hint  ? help";
 
 const SKIP: &str = "\
 You have not passed this exercise yet.
-Press n again to skip it, or any other key to stay.";
+Press n again to skip it, or esc to stay.";
 
 const MOVE_ON: &str = "\
 Your code is still being checked, and nothing has failed so far.
-Press n again to move on, or any other key to stay. The check continues either
-way, and its result will appear at the bottom of the screen.";
+Press n again to move on, or esc to stay. The check continues either way, and
+its result will appear at the bottom of the screen.";
 
 /// What the page shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum View {
     /// The verdict, as far as it is known.
     Verdict,
-    /// Something the reader asked for, until a key returns to the verdict.
+    /// Something the reader asked for, until esc returns to the verdict.
     Aside(String),
     /// The list of exercises, likewise.
     List(Chooser),
@@ -248,11 +245,10 @@ impl Screen<'_> {
             } => {
                 vec!["Press esc to return. Press ? again for all keys.".to_owned()]
             }
-            View::Help { .. } => vec!["Press esc to return.".to_owned()],
             View::Finish(_) if self.context.closing_page.is_some() => {
-                vec!["Press p to open the closing page, or any other key to return.".to_owned()]
+                vec!["Press p to open the closing page, or esc to return.".to_owned()]
             }
-            _ => vec!["Press any other key to return.".to_owned()],
+            _ => vec!["Press esc to return.".to_owned()],
         };
 
         let inspection = self.verdict.inspection.as_ref();
@@ -284,20 +280,9 @@ impl Screen<'_> {
     fn while_waiting(&self) -> Vec<String> {
         let mut lines = wrap(SO_FAR, self.width);
         if self.exercise.page.is_some() {
-            let keys = self.page_ahead().map_or(READ_ON, |_| READ_AHEAD);
-            lines.extend(wrap(keys, self.width));
+            lines.extend(wrap(READ_ON, self.width));
         }
         lines
-    }
-
-    /// The next exercise's page, while the reader waits for a first pass of this one.
-    pub fn page_ahead(&self) -> Option<&Path> {
-        let (progress, id) = (&self.context.progress, &self.exercise.id);
-        let is_waiting = *self.view == View::Verdict && self.verdict.is_passing_so_far();
-        if !is_waiting || progress.record(id).passed() {
-            return None;
-        }
-        self.context.next_page.as_deref()
     }
 
     /// The one thing to do after a pass.
@@ -307,7 +292,7 @@ impl Screen<'_> {
             is_last,
             ..
         } = self.context;
-        // A bug that was found after the pass matters more, and its table has other uses for the keys.
+        // A bug that was found after the pass matters more.
         let suggestion = activities
             .suggestion
             .as_ref()
@@ -319,7 +304,7 @@ impl Screen<'_> {
         let how = match suggestion.activity {
             Activity::Costs => "Press c to see how close your design is.".to_owned(),
             Activity::WhatIf => {
-                "Press w to make your prediction, and then see what happens.".to_owned()
+                "Press x to make your prediction, and then see what happens.".to_owned()
             }
             other => format!(
                 "In another terminal, run `{}`.",

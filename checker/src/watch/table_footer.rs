@@ -11,7 +11,7 @@ use story::words::uncolored;
 const GAP: &str = "  ";
 const HINT: &str = "h hint";
 /// Opens an exchange.
-pub const OPEN: &str = "x open";
+pub const OPEN: &str = "enter open";
 const WHY: &str = "w why?";
 const EXTRAS: [&str; 4] = ["e edit", "d diagram", "a all rows", "o picture"];
 const LAST: &str = "  ? help  q quit";

@@ -84,12 +84,13 @@ async function screenWith(text, rows = 24) {
 
 // Waits for the analysis, which brings the lines of code, and returns to the first screen.
 async function analyzed() {
-  const hasExchanges = (await screenWith("w why?")).includes("x open");
-  tmux("send-keys", "w", "u");
+  const hasExchanges = (await screenWith("h hint")).includes("enter open");
+  tmux("send-keys", "Right", "Left");
   // A closed exchange shows no code.
-  if (hasExchanges) tmux("send-keys", "x");
+  if (hasExchanges) tmux("send-keys", "Enter");
   await screenWith("  Code ");
-  tmux("send-keys", "Escape");
+  // Backspace works like esc, which a terminal would combine with the next key.
+  tmux("send-keys", "BSpace", "BSpace", "BSpace");
   await screenWith("Hint: ");
 }
 
@@ -200,8 +201,8 @@ for (const [id, wanted] of [
     if (id === "stale-cache") await analyzed();
     holds(`screens/${id}.txt`, (await screenWith(wanted)) + "\n");
     if (id !== "retry-storm") return;
-    tmux("send-keys", "c");
-    assert.match(await screenWith("c chart"), /call Order[^]*timer Timeout[^]*replies Unavailable/);
+    tmux("send-keys", "Enter");
+    assert.match(await screenWith("esc chart"), /call Order[^]*timer Timeout[^]*replies Unavailable/);
   });
 
 // Its story shows more of what the checker does than the single row of the first exercise.

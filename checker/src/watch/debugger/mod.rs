@@ -12,11 +12,11 @@ mod view;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use crossterm::event::KeyCode;
 use formats::analysis::Analysis;
 use formats::order::OrderBy;
 use story::timeline::{Exchanges, ROWS, Table, Timeline};
 
+use super::keymap::Action;
 use crate::report::Sources;
 pub use summary::Summary;
 
@@ -40,12 +40,19 @@ pub struct Debugger {
     top: usize,
     /// The selected field of the step's node.
     field: Option<String>,
-    /// Where each `w` came from.
-    history: Vec<(usize, Option<String>)>,
+    /// Where the reader was before each jump, and before opening each exchange.
+    history: Vec<Bookmark>,
     /// Whether the reader has used the table. From then on, only a key changes its rows.
     pub is_in_use: bool,
     /// Why the last key did nothing.
     remark: &'static str,
+}
+
+/// What going back restores.
+struct Bookmark {
+    cursor: usize,
+    field: Option<String>,
+    open: BTreeSet<usize>,
 }
 
 impl Debugger {
@@ -79,39 +86,30 @@ impl Debugger {
         self.open.clear();
         (self.top, self.size) = (0, (0, 0));
         (self.is_in_use, self.chosen) = (false, None);
-        self.history.clear();
     }
 
-    /// Responds to a key. Returns `false` if it is not one of the table's.
-    pub fn press(&mut self, key: KeyCode) -> bool {
-        const PAGE: isize = 6;
+    /// Responds to a key. Returns `false` if the table has no use for it.
+    pub fn press(&mut self, action: Action) -> bool {
+        const PAGE: usize = 6;
         self.remark = "";
-        match key {
-            KeyCode::Up | KeyCode::Char('k') => self.step(-1),
-            KeyCode::Down | KeyCode::Char('j') => self.step(1),
-            KeyCode::PageUp => self.step(-PAGE),
-            KeyCode::PageDown => self.step(PAGE),
-            KeyCode::Home => self.step(isize::MIN),
-            KeyCode::End => self.step(isize::MAX),
-            KeyCode::Right | KeyCode::Tab => self.pick_field(true),
-            KeyCode::Left | KeyCode::BackTab => self.pick_field(false),
-            KeyCode::Char('x') => self.toggle(),
-            KeyCode::Char('w') => self.why(),
-            KeyCode::Char('u') | KeyCode::Backspace => match self.history.pop() {
-                Some(place) => (self.cursor, self.field) = place,
-                None => self.remark = "There is no jump to undo.",
-            },
-            KeyCode::Char('m') => self.reveal_next(),
-            KeyCode::Char('a') => match self.chosen.take() {
+        match action {
+            Action::Move(direction) => self.step(direction.distance(PAGE)),
+            Action::Next => self.pick_field(true),
+            Action::Previous => self.pick_field(false),
+            Action::Open if self.is_closed(self.cursor) => {
+                self.set_bookmark();
+                self.open_exchange();
+            }
+            Action::Why => self.why(),
+            Action::AllRows => match self.chosen.take() {
                 Some(chosen) => self.table.rows = chosen,
                 None => {
                     let all = (0..self.timeline.step_count()).map(|step| (step, REVEALED));
                     self.chosen = Some(std::mem::replace(&mut self.table.rows, all.collect()));
                 }
             },
-            KeyCode::Esc if self.field.is_some() => self.field = None,
-            KeyCode::Esc => {
-                self.start_over();
+            Action::Back if self.is_in_use => {
+                self.go_back();
                 return true;
             }
             _ => return false,
@@ -119,6 +117,27 @@ impl Debugger {
         self.is_in_use = true;
         self.reveal_cursor();
         true
+    }
+
+    fn set_bookmark(&mut self) {
+        self.history.push(Bookmark {
+            cursor: self.cursor,
+            field: self.field.clone(),
+            open: self.open.clone(),
+        });
+    }
+
+    /// Takes back the choice of a field, a jump or an opening, or else returns to the first screen.
+    fn go_back(&mut self) {
+        let earlier_field = self.history.last().and_then(|it| it.field.as_ref());
+        if self.field.is_some() && self.field.as_ref() != earlier_field {
+            self.field = None;
+        } else if let Some(earlier) = self.history.pop() {
+            (self.cursor, self.field, self.open) = (earlier.cursor, earlier.field, earlier.open);
+            self.reveal_cursor();
+        } else {
+            self.start_over();
+        }
     }
 
     fn step(&mut self, by: isize) {
@@ -154,24 +173,12 @@ impl Debugger {
             Some(field) => field.writer,
             None => self.timeline.why(self.cursor),
         };
-        self.jump(target, "No recorded row led to this one.");
-    }
-
-    fn reveal_next(&mut self) {
-        let rows = self.steps();
-        let mut ranked = self.timeline.shown().iter().copied();
-        let next = ranked.find(|step| !rows.contains(step));
-        self.jump(next, "No hidden row stands out.");
-        self.field = None;
-    }
-
-    fn jump(&mut self, target: Option<usize>, otherwise: &'static str) {
         match target {
-            Some(step) => self.history.push((
-                std::mem::replace(&mut self.cursor, step),
-                self.field.clone(),
-            )),
-            None => self.remark = otherwise,
+            Some(step) => {
+                self.set_bookmark();
+                self.cursor = step;
+            }
+            None => self.remark = "No recorded row led to this one.",
         }
     }
 

@@ -59,24 +59,10 @@ impl Debugger {
         }
     }
 
-    /// Opens the selected exchange into its callbacks, or closes it.
-    pub(super) fn toggle(&mut self) {
-        let Some(exchanges) = self.exchanges() else {
-            self.remark = "Each of these rows is already a single callback.";
-            return;
-        };
-
-        // A folded exchange has no row once it is closed.
-        let exchange = exchanges.containing(self.cursor);
-        let nearest = exchanges
-            .shown()
-            .min_by_key(|shown| shown.abs_diff(exchange));
-        let closed = exchanges.steps(nearest.unwrap_or(exchange))[0];
-        if self.open.remove(&exchange) {
-            (self.cursor, self.field) = (closed, None);
-        } else {
-            self.open.insert(exchange);
-        }
+    /// Opens the selected exchange into its callbacks.
+    pub(super) fn open_exchange(&mut self) {
+        let exchange = self.exchanges().map(|it| it.containing(self.cursor));
+        self.open.extend(exchange);
     }
 
     /// The lines of each of these rows, which are adjacent.

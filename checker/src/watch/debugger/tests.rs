@@ -6,7 +6,13 @@ use unicode_width::UnicodeWidthStr;
 
 use super::*;
 use crate::report::Observation;
-use KeyCode::{Char, Down, End, Esc, Home, Right, Up};
+use crate::watch::keymap::Move;
+use Action::{AllRows, Back, Next, Open, Why};
+
+const UP: Action = Action::Move(Move::Up);
+const DOWN: Action = Action::Move(Move::Down);
+const TOP: Action = Action::Move(Move::Top);
+const BOTTOM: Action = Action::Move(Move::Bottom);
 
 fn recorded(name: &str) -> Trace {
     let file = format!(
@@ -44,7 +50,7 @@ fn sized(debugger: &mut Debugger, width: usize, height: usize) -> Vec<String> {
         .collect()
 }
 
-fn screen(debugger: &mut Debugger, keys: &[KeyCode]) -> Vec<String> {
+fn screen(debugger: &mut Debugger, keys: &[Action]) -> Vec<String> {
     keys.iter().for_each(|key| assert!(debugger.press(*key)));
     sized(debugger, 80, 23)
 }
@@ -62,14 +68,14 @@ fn why_reveals_the_writer_of_the_wrong_value_then_senders_and_undo_returns() {
     let (first, rows) = (screen(&mut debugger, &[]), debugger.steps().len());
     debugger.cursor = debugger.timeline.ranked()[0];
     let mut path = vec![debugger.cursor];
-    screen(&mut debugger, &[Char('w')]);
+    screen(&mut debugger, &[Why]);
     let changes = debugger.timeline.details(debugger.cursor).changes.concat();
     assert!(changes.ends_with("→ (2.0, 10)"), "{changes}");
 
     for _ in 0..2 {
         path.push(debugger.cursor);
         let received = debugger.timeline.details(debugger.cursor).input;
-        cursor(&screen(&mut debugger, &[Char('w')]));
+        cursor(&screen(&mut debugger, &[Why]));
         let (sender, (message, from)) = (
             debugger.timeline.details(debugger.cursor),
             received.split_once(" from ").unwrap(),
@@ -81,15 +87,11 @@ fn why_reveals_the_writer_of_the_wrong_value_then_senders_and_undo_returns() {
     }
     assert!(debugger.steps().len() > rows);
     while let Some(step) = path.pop() {
-        debugger.press(Char('u'));
+        debugger.press(Back);
         assert_eq!(debugger.cursor, step);
     }
-    assert!(
-        screen(&mut debugger, &[Char('u')])
-            .concat()
-            .contains("no jump to undo")
-    );
-    assert_eq!(screen(&mut debugger, &[Esc]), first);
+    assert_eq!(screen(&mut debugger, &[Back]), first);
+    assert!(!debugger.press(Back));
 }
 
 #[test]
@@ -97,9 +99,9 @@ fn why_follows_a_field_through_all_its_changes_to_the_start() {
     let mut debugger = open(LONG);
     debugger.cursor = debugger.timeline.ranked()[0];
     let node = debugger.timeline.details(debugger.cursor).node;
-    assert!((0..9).any(|_| debugger.press(Right) && debugger.field.as_deref() == Some("round")));
+    assert!((0..9).any(|_| debugger.press(Next) && debugger.field.as_deref() == Some("round")));
     for expected in ["round 1 → 2", "round 0 → 1", "starts"] {
-        debugger.press(Char('w'));
+        debugger.press(Why);
         let row = debugger.timeline.details(debugger.cursor);
         assert!(
             row.node == node && format!("{row:?}").contains(expected),
@@ -111,17 +113,21 @@ fn why_follows_a_field_through_all_its_changes_to_the_start() {
 #[test]
 fn an_exchange_opens_into_its_callbacks_with_their_state_and_closes_again() {
     let mut debugger = open(LONG);
-    let closed = screen(&mut debugger, &[Home]);
+    let closed = screen(&mut debugger, &[TOP]);
     assert!(closed.concat().contains(": Promise"), "{closed:#?}");
     assert!(!closed.concat().contains("Changes"), "{closed:#?}");
 
-    let opened = screen(&mut debugger, &[Char('x'), Down]);
+    let opened = screen(&mut debugger, &[Open, DOWN]);
     assert!(opened[cursor(&opened)].contains("← n"), "{opened:#?}");
     assert!(
         opened.concat().contains("Changes   promised"),
         "{opened:#?}"
     );
-    assert_eq!(screen(&mut debugger, &[Char('x')]), closed);
+    assert!(
+        !debugger.press(Open),
+        "a callback opens on a screen of its own"
+    );
+    assert_eq!(screen(&mut debugger, &[Back]), closed);
 }
 
 #[test]
@@ -174,12 +180,12 @@ fn no_screen_opens_in_the_middle_of_a_row() {
 fn a_folded_step_gets_a_row_when_the_cursor_is_left_on_it() {
     let mut debugger = open("leads/timeout");
     let rows = debugger.steps();
-    screen(&mut debugger, &[Char('a'), Home]);
+    screen(&mut debugger, &[AllRows, TOP]);
     assert!(!rows.contains(&debugger.cursor));
 
-    let lines = screen(&mut debugger, &[Char('a')]);
+    let lines = screen(&mut debugger, &[AllRows]);
     assert!(lines[cursor(&lines)].contains("starts"), "{lines:#?}");
-    screen(&mut debugger, &[Char('x')]);
+    screen(&mut debugger, &[Back]);
     assert_eq!(debugger.steps(), rows);
 }
 
@@ -201,18 +207,7 @@ fn the_cursor_stays_on_a_screen_of_any_size() {
         let mut debugger = open(name);
         for (width, height) in [(80, 23), (40, 9), (120, 50), (1, 1), (20, 3), (0, 0)] {
             for key in [
-                Esc,
-                Up,
-                Char('x'),
-                Char('w'),
-                Char('a'),
-                Home,
-                Down,
-                End,
-                Char('a'),
-                Char('m'),
-                Right,
-                Esc,
+                Back, UP, Open, Why, AllRows, TOP, DOWN, BOTTOM, AllRows, Next, Back,
             ] {
                 debugger.press(key);
                 let lines = sized(&mut debugger, width, height);

@@ -1,30 +1,22 @@
 //! What `?` shows: an explanation of the screen that it was pressed on, with the few keys that a
 //! beginner needs. A second `?` shows all keys.
 
-use crossterm::event::KeyCode;
-
 use super::{Session, Step, legend};
 use crate::report::Detail;
 use crate::report::layout::field;
 use crate::watch::inspection::Inspection;
+use crate::watch::keymap::{self, Action, Level};
 use crate::watch::screen::View;
 use course::error::Result;
 use story::words::uncolored;
 
-const ALL_TABLE_KEYS: &str = include_str!("keys.txt");
-
 const TABLE: &str = "\
 This is a run in which your code fails. Read it from the top, change your code,
-and save the file to check it again.
-
-  ↑ ↓    select a row                  w      why? Go to the row that caused it
-  h      get a hint                    e      edit the row's line of code
-  p      open the book page            q      quit";
+and save the file to check it again.";
 
 const CALLBACKS: &str = "A row is a callback: its time in ms, node, input and effects.";
 
-const EXCHANGES: &str =
-    "A row is a callback with its messages and their replies. Press x to open it.";
+const EXCHANGES: &str = "A row is a callback with its messages and their replies. Enter opens it.";
 
 const CHECKING: &str = "\
 The checker is building your code and running its scenarios. It starts over
@@ -34,38 +26,23 @@ const EXTENDED_SEARCH: &str = "\
 Your code has passed the quick runs of every scenario. A longer search is now
 looking for rare bugs, and the exercise counts as passed if it finds none.
 You can read pages, edit comments or move on meanwhile. Changing the code or
-pressing enter starts over.";
+pressing r starts over.";
 
 const NOT_BUILT: &str = "\
 Your code could not be built, so no scenario has run. Fix the first error and
-save the file. Later errors are often caused by the first.
-
-  ↑ ↓    scroll through the errors";
+save the file. Later errors are often caused by the first.";
 
 const UNWRITTEN: &str = "\
 A scenario reached a `todo!`, which marks code that you have yet to write.
-Replace it and save the file. The key e opens your editor at that line.
-
-  ↑ ↓    scroll to the other scenarios
-  f      show the next failure";
+Replace it and save the file. The key e opens your editor at that line.";
 
 const CHART: &str = "\
 This run has too many calls to list, so a chart sums it up over time. Find
-the moment when it gets worse, and compare that with the times of the faults.
-
-  c      follow one failed call row by row, or return to the chart
-  d      show the whole report and the other scenarios
-  o      open the picture in the browser
-  r      replay this failure
-  f      show the next failure";
+the moment when it gets worse, and compare that with the times of the faults.";
 
 const FAILURE: &str = "\
 A scenario has failed, and the screen says what went wrong. Change your code
-and save the file to check it again.
-
-  ↑ ↓    scroll to the whole report and the other scenarios
-  r      replay this failure
-  f      show the next failure";
+and save the file to check it again. Scroll down for the whole report.";
 
 const STEPS: &str = "\
 The exercise's scenarios are grouped into stages. The checker shows failures
@@ -75,20 +52,12 @@ mistake can also be in code that you wrote for another stage.";
 const LIST: &str = "\
 The list shows every exercise, with your points and an estimate of its time.
 \"Passed once\" means that your code or its tests have changed since the pass,
-or that a later run failed. You keep your points either way.
-
-  ↑ ↓    choose an exercise
-  enter  open it
-  esc    return to the current exercise";
+or that a later run failed. You keep your points either way.";
 
 const BOOK: &str = "\
 This is a page of the book, as text. Answers and spoilers are folded, and each
 fold has a number in brackets. If it has two digits, such as [01], type both.
-The pages follow your route, and the guides to a milestone come right after it.
-
-  ↑ ↓    scroll by a line              space  scroll by a screen
-  1-9    open or close that fold       ← →    the previous or the next page
-  b      open the book in a browser    esc    return to the exercise";
+The pages follow your route, and the guides to a milestone come right after it.";
 
 const INTRODUCTION: &str = "\
 The introduction gives the goal of the exercise, and says what to read first.
@@ -96,11 +65,7 @@ The contract lists the promises that your code must keep.";
 
 const FINISH: &str = "\
 You have passed every exercise on your route, and the screen lists what you
-built. Run its commands in another terminal, or quit first.
-
-  ↑ ↓    scroll
-  l      choose any exercise of the course
-  q      quit";
+built. Run its commands in another terminal, or quit first.";
 
 const SKIP: &str = "\
 Press n to skip this exercise. Your code stays as it is, and you can return to
@@ -108,26 +73,19 @@ it from the list at any time.";
 
 const ASIDE: &str = "\
 This text answers the last key that you pressed. The checker still grades your
-code whenever you save it.
-
-  ↑ ↓    scroll
-  esc    return to the result";
-
-const BASIC_KEYS: &str = "  h  hint       e  edit       p  book page       q  quit";
-
-const COMMON_KEYS: &str = "  h  hint           e  edit           v  compiler warnings
-  p  book page      t  page as text   i  introduction
-  n  next exercise  l  list           enter  check again          q  quit";
-
-/// The first screen of help, and the one with all keys, if that has more.
-type Help = (String, Option<String>);
+code whenever you save it.";
 
 impl Session<'_> {
     pub(super) fn open_help(&mut self) -> Result<Step> {
-        let (text, all_keys) = self.help();
+        let keymap = self.keymap(&self.view);
+        let text = match &self.view {
+            // Its keys are those of the activities.
+            View::Verdict if self.verdict.clean_pass().is_some() => self.pass_help(),
+            _ => format!("{}\n\n{}", self.explanation(), keymap.help(Level::First)),
+        };
         self.show(View::Help {
             text,
-            all_keys,
+            all_keys: Some(keymap.help(Level::Second)),
             behind: Box::new(self.view.clone()),
             top: self.page.top,
         })
@@ -135,9 +93,7 @@ impl Session<'_> {
 
     /// Closes the help, unless the key scrolls it or asks for all keys. Returns whether that was all
     /// that the key asked for. Any other key then does what the help has said.
-    pub(super) fn close_help(&mut self, key: KeyCode) -> Result<bool> {
-        use KeyCode::{Char, Down, End, Esc, Home, PageDown, PageUp, Up};
-
+    pub(super) fn close_help(&mut self, action: Action) -> Result<bool> {
         let View::Help {
             all_keys,
             behind,
@@ -147,14 +103,11 @@ impl Session<'_> {
         else {
             return Ok(false);
         };
-        if matches!(
-            key,
-            Up | Down | PageUp | PageDown | Home | End | Char('j' | 'k')
-        ) {
+        if matches!(action, Action::Move(_)) {
             return Ok(false);
         }
 
-        if let (Char('?'), Some(text)) = (key, all_keys) {
+        if let (Action::Help, Some(text)) = (action, all_keys) {
             self.show(View::Help {
                 text: text.clone(),
                 all_keys: None,
@@ -165,24 +118,23 @@ impl Session<'_> {
         }
 
         self.show_from(View::clone(behind), *top)?;
-        Ok(matches!(key, Esc | Char('?' | ' ')))
+        Ok(matches!(action, Action::Back | Action::Help))
     }
 
-    fn help(&self) -> Help {
+    fn explanation(&self) -> String {
         match &self.view {
             View::Verdict if self.verdict.has_table() => self.table_help(),
-            View::Verdict => with_common_keys(&self.verdict_help()),
-            View::Aside(_) => with_common_keys(ASIDE),
-            View::Introduction => with_common_keys(INTRODUCTION),
-            View::Skip => with_common_keys(SKIP),
-            View::List(_) => (LIST.to_owned(), None),
-            View::Book(_) => (BOOK.to_owned(), None),
-            View::Finish(_) => (FINISH.to_owned(), None),
-            View::Help { text, all_keys, .. } => (text.clone(), all_keys.clone()),
+            View::Verdict => self.verdict_help(),
+            View::Aside(_) | View::Help { .. } => ASIDE.to_owned(),
+            View::Introduction => INTRODUCTION.to_owned(),
+            View::Skip => SKIP.to_owned(),
+            View::List(_) => LIST.to_owned(),
+            View::Book(_) => BOOK.to_owned(),
+            View::Finish(_) => FINISH.to_owned(),
         }
     }
 
-    fn table_help(&self) -> Help {
+    fn table_help(&self) -> String {
         let inspection = self.verdict.inspection.as_ref();
         let rows = if inspection.is_some_and(Inspection::has_exchanges) {
             EXCHANGES
@@ -195,15 +147,13 @@ impl Session<'_> {
         let story = uncolored(&[&report[..], &self.page.lines].concat().join("\n"));
         let symbols = legend::lines(&story).join("\n");
 
-        let text = format!("{TABLE}\n\n{rows}\n{symbols}");
-        (text, Some(ALL_TABLE_KEYS.to_owned()))
+        format!("{TABLE}\n\n{rows}\n{symbols}")
     }
 
     fn verdict_help(&self) -> String {
         let verdict = &self.verdict;
         let failure = match verdict.failure() {
             Some(failure) => failure,
-            None if verdict.is_pass() => return self.pass_help(),
             None if verdict.has_ended() => return NOT_BUILT.to_owned(),
             None if verdict.is_passing_so_far() => return EXTENDED_SEARCH.to_owned(),
             None => return CHECKING.to_owned(),
@@ -232,7 +182,7 @@ impl Session<'_> {
         ];
         let mut commands = Vec::new();
         for activity in &self.context.activities.offered {
-            match activity.key() {
+            match keymap::key_of(*activity) {
                 Some(key) => keys.extend(field(&key.to_string(), activity.description())),
                 None => commands.extend(activity.lines(self.exercise)),
             }
@@ -243,9 +193,4 @@ impl Session<'_> {
         }
         [keys, commands].concat().join("\n")
     }
-}
-
-fn with_common_keys(text: &str) -> Help {
-    let all_keys = format!("{text}\n\n{COMMON_KEYS}");
-    (format!("{text}\n\n{BASIC_KEYS}"), Some(all_keys))
 }

@@ -5,23 +5,26 @@ use std::path::Path;
 use crossterm::event::{Event as Input, KeyCode, KeyEventKind, KeyModifiers};
 
 use super::{Pause, Session, Step};
-use crate::book::{Neighbors, TextPage, mdbook};
+use crate::book::{Neighbors, TextPage};
 use crate::report::diagnostics::fitted;
 use crate::report::{Activity, Detail};
 use crate::terminal::{plain, size};
 use crate::watch::chooser::Chooser;
 use crate::watch::game::Game;
+use crate::watch::inspection::Inspection;
+use crate::watch::keymap::{Action, Keymap, Move};
 use crate::watch::page::Page;
 use crate::watch::screen::View;
-use crate::{commands, debug, opener, progress};
-use course::book::rules::Rule;
+use crate::{commands, debug, progress};
 use course::error::Result;
 use runner::grading;
 
 const NEXT_HINT: &str = "Press h for the next hint.";
 
+const NO_WARNINGS: &str = "There are no compiler warnings to show.";
+
 const NOT_OFFERED: &str = "\
-Only some exercises have costs (c), a what-if (w) or a bug hunt (b).
+Only some exercises have costs (c), a what-if (x) or a bug hunt (b).
 To see what this one offers, press ? on the screen that shows your pass.";
 
 impl Session<'_> {
@@ -43,139 +46,162 @@ impl Session<'_> {
                 _ => Ok(Step::Stay),
             };
         }
-        if self.close_help(key.code)? {
+
+        let action = self.keymap(&self.view).action(key.code);
+        if let View::Book(loaded) = &mut self.view
+            && action != Some(Action::Unfold)
+        {
+            loaded.forget_digits();
+        }
+        let Some(action) = action else {
+            return Ok(Step::Stay);
+        };
+
+        if self.close_help(action)? {
             return Ok(Step::Stay);
         }
-        if key.code == KeyCode::Esc && self.has_unseen_news {
+        if action == Action::Back && self.has_unseen_news {
             return self.show_latest();
         }
-        if self.view == View::Verdict
-            && let Some(debugger) = self.verdict.debugger()
+        if self.view == View::Verdict && self.verdict.debugger().is_some_and(|it| it.press(action))
         {
-            if debugger.press(key.code) {
-                return self.show(View::Verdict);
-            } else if key.code == KeyCode::Char(' ') {
-                let row = debugger.pane(size().0, usize::MAX);
-                return self.show(View::Aside(row.join("\n")));
-            }
+            return self.show(View::Verdict);
         }
-        let height = self.screen().height().cast_signed();
-        if let Some(step) = self.in_book(key.code, height) {
-            return step;
+        self.perform(action, key.code)
+    }
+
+    /// The keys of this view.
+    pub(super) fn keymap(&self, view: &View) -> Keymap {
+        let inspection = self.verdict.inspection.as_ref();
+        match view {
+            View::Help { behind, .. } => self.keymap(behind),
+            View::List(_) => Keymap::List,
+            View::Book(_) => Keymap::Book,
+            View::Verdict if self.verdict.has_table() => Keymap::Story,
+            View::Verdict if inspection.is_some_and(Inspection::has_chart) => Keymap::Chart,
+            _ if self.verdict.failure().is_some() => Keymap::Failure,
+            _ => Keymap::Text,
         }
-        match key.code {
-            KeyCode::Char('g') => self.debug(),
-            KeyCode::Char('v') => {
-                let lines = self
-                    .verdict
-                    .compiler_warnings
-                    .as_ref()
-                    .map(|it| fitted(&it.lines(usize::MAX).join("\n"), size().0).join("\n"));
-                self.show(View::Aside(
-                    lines
-                        .filter(|it| !it.is_empty())
-                        .unwrap_or("There are no compiler warnings to show.".to_owned()),
-                ))
-            }
-            KeyCode::Char('?') => self.open_help(),
-            KeyCode::Char('e') => {
+    }
+
+    /// Does what the table of a story has left undone.
+    fn perform(&mut self, action: Action, key: KeyCode) -> Result<Step> {
+        match action {
+            Action::Move(direction) => self.scroll(direction),
+            Action::Previous | Action::Next => self.turn_page(action),
+            Action::Open => self.open_selection(),
+            Action::Back => self.go_back(),
+            Action::Why => Ok(Step::Stay),
+            Action::AllRows => match self.verdict.in_full(Detail::All) {
+                Some(lines) => self.show(View::Aside(lines.join("\n"))),
+                None => Ok(Step::Stay),
+            },
+            Action::Report => self.show_report(),
+            Action::Browser => self.open_in_browser(),
+            Action::Debug => self.debug(),
+            Action::NextFailure => self.next_failure(),
+            Action::Hint => self.show_hint(),
+            Action::Edit => {
                 let (file, line) = self.verdict.place();
                 Ok(Step::Edit(file, line))
             }
-            KeyCode::Char('d') if self.view == View::Verdict && self.verdict.has_story() => {
-                self.show(View::Aside(self.verdict.whole().join("\n")))
-            }
-            KeyCode::Char('d') if self.story_behind_errors().is_some() => {
-                let story = self.story_behind_errors().map(|it| it.whole().join("\n"));
-                self.show(View::Aside(story.unwrap_or_default()))
-            }
-            KeyCode::Char(letter @ ('c' | 'w'))
-                if self.view == View::Verdict && self.verdict.is_pass() =>
-            {
-                if letter == 'c' {
-                    self.start_if_offered(Activity::Costs, Game::Costs)
-                } else {
-                    self.start_if_offered(Activity::WhatIf, Game::WhatIf)
-                }
-            }
-            KeyCode::Char('c') if self.view == View::Verdict => {
-                if let Some(chart) = self.verdict.inspection.as_mut().filter(|it| it.has_chart()) {
-                    chart.wants_call = !chart.wants_call;
-                }
-                self.show(View::Verdict)
-            }
-            KeyCode::Char('q') => Ok(Step::Leave),
-            KeyCode::Char('b') if self.has_passed()? => {
-                self.start_if_offered(Activity::Hunt, Game::Hunt)
-            }
-            KeyCode::Char('s') if self.has_passed()? => {
-                Ok(Step::Start(Pause::Game(Game::Sabotage)))
-            }
-            // The points and the debrief come before the next exercise.
-            KeyCode::Char('n') if self.has_unseen_news && self.latest().is_pass() => {
-                self.show_latest()
-            }
-            KeyCode::Char('n') if self.view == View::Skip || self.has_passed()? => self.next(),
-            KeyCode::Char('n') => match self.screen().page_ahead().map(TextPage::new) {
-                Some(page) => self.show_page(page),
-                None => self.show(View::Skip),
-            },
-            KeyCode::Char('h') => {
-                let own = self.verdict.failure().map(|it| {
-                    commands::of_failure(it) + &commands::of_its_scenario(self.exercise, it)
-                });
-                let next = commands::open_hint(self.course, self.exercise, NEXT_HINT)?;
-                self.show(View::Aside(own.unwrap_or_default() + &next))
-            }
-            KeyCode::Char('l') => {
+            Action::Page => self.open_page(),
+            Action::Unfold => self.unfold(key),
+            Action::Introduction => self.show(View::Introduction),
+            Action::Warnings => self.show_warnings(),
+            Action::NextExercise => self.move_on(),
+            Action::List => {
                 let progress = progress::read(&self.course.root)?;
-                self.show(View::List(Chooser::new(
-                    self.course,
-                    &progress,
-                    self.exercise,
-                )))
+                let chooser = Chooser::new(self.course, &progress, self.exercise);
+                self.show(View::List(chooser))
             }
-            KeyCode::Char('i') => self.show(View::Introduction),
-            KeyCode::Char(letter @ ('p' | 't')) => self.open_page(letter == 't'),
-            KeyCode::Char('y') if self.destination().is_some() => {
-                self.switch(self.destination().unwrap_or(self.exercise))
-            }
-            KeyCode::Char('f') if self.view == View::Verdict => self.next_failure(),
-            KeyCode::Char('a') if self.view == View::Verdict => {
-                match self.verdict.in_full(Detail::All) {
-                    Some(lines) => self.show(View::Aside(lines.join("\n"))),
-                    None => Ok(Step::Stay),
-                }
-            }
-            KeyCode::Char('r') => self.replay(),
-            KeyCode::Char('o') => self.open(),
-            KeyCode::Enter => match &self.view {
-                View::List(chooser) => self.switch(course::select(self.course, chooser.chosen())?),
-                _ => self.check_again(),
-            },
-            KeyCode::Down | KeyCode::Char('j') => self.scroll(1),
-            KeyCode::Up | KeyCode::Char('k') => self.scroll(-1),
-            KeyCode::PageDown => self.scroll(height),
-            KeyCode::PageUp => self.scroll(-height),
-            KeyCode::End => self.scroll(isize::MAX),
-            KeyCode::Home => self.scroll(isize::MIN),
-            _ if self.view == View::Verdict => Ok(Step::Stay),
-            _ => self.show(View::Verdict),
+            Action::Accept => self.accept_offer(),
+            Action::CheckAgain => self.check_again(),
+            Action::Try(activity) => self.start(activity),
+            Action::Help => self.open_help(),
+            Action::Quit => Ok(Step::Leave),
         }
     }
 
-    /// A key that worked in another exercise is not a mistake, so it gets a plain answer instead of an error.
-    fn start_if_offered(&mut self, activity: Activity, game: Game) -> Result<Step> {
-        if self.context.activities.offered.contains(&activity) {
-            Ok(Step::Start(Pause::Game(game)))
-        } else {
-            self.show(View::Aside(NOT_OFFERED.to_owned()))
+    /// Opens an exercise of the list, a row of a story, or a failed call of a chart.
+    fn open_selection(&mut self) -> Result<Step> {
+        if let View::List(chooser) = &self.view {
+            return self.switch(course::select(self.course, chooser.chosen())?);
         }
+        if let Some(debugger) = self.verdict.debugger() {
+            let row = debugger.pane(size().0, usize::MAX);
+            return self.show(View::Aside(row.join("\n")));
+        }
+        if let Some(chart) = &mut self.verdict.inspection {
+            chart.wants_call = true;
+        }
+        self.show(View::Verdict)
+    }
+
+    /// Returns to the verdict, or from a failed call to its chart.
+    fn go_back(&mut self) -> Result<Step> {
+        if self.view == View::Verdict
+            && let Some(inspection) = &mut self.verdict.inspection
+        {
+            inspection.wants_call = false;
+        }
+        self.show(View::Verdict)
+    }
+
+    fn show_report(&mut self) -> Result<Step> {
+        let current = Some(&self.verdict).filter(|verdict| verdict.failure().is_some());
+        match current.or(self.story_behind_errors()) {
+            Some(verdict) => self.show(View::Aside(verdict.whole().join("\n"))),
+            None => Ok(Step::Stay),
+        }
+    }
+
+    fn show_hint(&mut self) -> Result<Step> {
+        let own = self
+            .verdict
+            .failure()
+            .map(|it| commands::of_failure(it) + &commands::of_its_scenario(self.exercise, it));
+        let next = commands::open_hint(self.course, self.exercise, NEXT_HINT)?;
+        self.show(View::Aside(own.unwrap_or_default() + &next))
+    }
+
+    fn show_warnings(&mut self) -> Result<Step> {
+        let warnings = self.verdict.compiler_warnings.as_ref();
+        let text = warnings
+            .map(|it| fitted(&it.lines(usize::MAX).join("\n"), size().0).join("\n"))
+            .filter(|text| !text.is_empty());
+        self.show(View::Aside(text.unwrap_or(NO_WARNINGS.to_owned())))
+    }
+
+    fn move_on(&mut self) -> Result<Step> {
+        // The points and the debrief come before the next exercise.
+        if self.has_unseen_news && self.latest().is_pass() {
+            self.show_latest()
+        } else if self.view == View::Skip || self.has_passed()? {
+            self.next()
+        } else {
+            self.show(View::Skip)
+        }
+    }
+
+    fn start(&mut self, activity: Activity) -> Result<Step> {
+        if !self.has_passed()? {
+            return Ok(Step::Stay);
+        }
+        let is_offered = self.context.activities.offered.contains(&activity);
+        let game = match activity {
+            Activity::Costs if is_offered => Game::Costs,
+            Activity::WhatIf if is_offered => Game::WhatIf,
+            Activity::Hunt if is_offered => Game::Hunt,
+            Activity::Sabotage => Game::Sabotage,
+            // A key that worked in another exercise is not a mistake, so it gets a plain answer.
+            _ => return self.show(View::Aside(NOT_OFFERED.to_owned())),
+        };
+        Ok(Step::Start(Pause::Game(game)))
     }
 
     /// Opens the exercise's page, or the closing page from the last screen, or the guide from a broken rule.
-    fn open_page(&mut self, as_text: bool) -> Result<Step> {
-        // This one is always text, because a browser does not know what the reader has passed.
+    fn open_page(&mut self) -> Result<Step> {
         if let (View::Finish(_), Some(closing)) = (&self.view, self.context.closing_page) {
             let progress = progress::read(&self.course.root)?;
             let passed = self
@@ -186,32 +212,21 @@ impl Session<'_> {
             return self.show_page(TextPage::closing(Path::new(closing), pages));
         }
 
-        // Opening a browser pauses watch mode, which would start the extended search over.
-        let as_text = as_text || self.verdict.is_passing_so_far();
-        let as_text = as_text || !opener::has_browser() || mdbook::find().is_err();
         if let (View::Verdict | View::Aside(_), Some(rule)) = (&self.view, self.verdict.rule()) {
-            return self.open_rule(&rule.clone(), as_text);
-        }
-        match self.exercise.page.clone() {
-            Some(page) if as_text => self.show_page(TextPage::new(&page)),
-            page => Ok(Step::Start(Pause::Book { page, anchor: None })),
-        }
-    }
-
-    fn open_rule(&mut self, rule: &Rule, as_text: bool) -> Result<Step> {
-        let path = Path::new(&rule.page.path);
-        if !as_text {
-            return Ok(Step::Start(Pause::Book {
-                page: Some(path.to_owned()),
-                anchor: Some(rule.section.anchor.clone()),
-            }));
+            let mut page = TextPage::new(Path::new(&rule.page.path));
+            page.open.push(rule.fold);
+            let page = page.load(self.course, self.context.progress.route(self.course));
+            let top = page.line_of_heading(&rule.section.title, self.screen().width);
+            return self.show_from(View::Book(Box::new(page)), top.unwrap_or_default());
         }
 
-        let mut page = TextPage::new(path);
-        page.open.push(rule.fold);
-        let page = page.load(self.course, self.context.progress.route(self.course));
-        let top = page.line_of_heading(&rule.section.title, self.screen().width);
-        self.show_from(View::Book(Box::new(page)), top.unwrap_or_default())
+        match &self.exercise.page {
+            Some(page) => self.show_page(TextPage::new(page)),
+            None => Ok(Step::Start(Pause::Book {
+                page: None,
+                anchor: None,
+            })),
+        }
     }
 
     fn show_page(&mut self, page: TextPage) -> Result<Step> {
@@ -219,40 +234,43 @@ impl Session<'_> {
         self.show(View::Book(Box::new(page.load(self.course, route))))
     }
 
-    /// `None` unless a page of the book is shown, and this is one of its keys.
-    fn in_book(&mut self, key: KeyCode, height: isize) -> Option<Result<Step>> {
-        let View::Book(loaded) = &mut self.view else {
-            return None;
+    fn turn_page(&mut self, direction: Action) -> Result<Step> {
+        let View::Book(loaded) = &self.view else {
+            return Ok(Step::Stay);
         };
-        if let KeyCode::Char(digit @ '0'..='9') = key {
-            let has_changed = loaded.type_digit(&self.course.root, digit);
-            return Some(if has_changed {
-                self.show_again()
-            } else {
-                Ok(Step::Stay)
-            });
+        let Neighbors { previous, next, .. } = &loaded.neighbors;
+        let neighbor = if direction == Action::Next {
+            next
+        } else {
+            previous
+        };
+        match neighbor {
+            Some(entry) => self.show_page(TextPage::new(Path::new(&entry.path))),
+            None => Ok(Step::Stay),
         }
-        loaded.forget_digits();
+    }
 
-        Some(match key {
-            KeyCode::Char('b') => Ok(Step::Start(Pause::Book {
-                page: Some(loaded.page.path.clone()),
-                anchor: None,
-            })),
-            // These work as in a pager.
-            KeyCode::Char(' ') => self.scroll(height),
-            KeyCode::Enter => self.scroll(1),
-            KeyCode::Char('q') => self.show(View::Verdict),
-            KeyCode::Left | KeyCode::Right => {
-                let Neighbors { previous, next, .. } = &loaded.neighbors;
-                let neighbor = if key == KeyCode::Left { previous } else { next };
-                let page = neighbor
-                    .as_ref()
-                    .map(|entry| TextPage::new(Path::new(&entry.path)));
-                page.map_or(Ok(Step::Stay), |page| self.show_page(page))
-            }
-            _ => return None,
-        })
+    fn unfold(&mut self, key: KeyCode) -> Result<Step> {
+        if let (View::Book(loaded), KeyCode::Char(digit)) = (&mut self.view, key)
+            && loaded.type_digit(&self.course.root, digit)
+        {
+            return self.show_again();
+        }
+        Ok(Step::Stay)
+    }
+
+    /// Opens the page that is shown, at the broken rule if it states one, or else the picture of the failure.
+    fn open_in_browser(&mut self) -> Result<Step> {
+        let View::Book(loaded) = &self.view else {
+            return self.open_picture();
+        };
+        let path = &loaded.page.path;
+        let rule = self.verdict.rule();
+        let rule = rule.filter(|rule| Path::new(&rule.page.path) == path);
+        Ok(Step::Start(Pause::Book {
+            page: Some(path.clone()),
+            anchor: rule.map(|rule| rule.section.anchor.clone()),
+        }))
     }
 
     /// Starts gdb or lldb with the failure that is shown, at the selected row.
@@ -274,7 +292,8 @@ impl Session<'_> {
         Ok(Step::Start(Pause::Game(Game::Debugger(options))))
     }
 
-    fn scroll(&mut self, by: isize) -> Result<Step> {
+    fn scroll(&mut self, direction: Move) -> Result<Step> {
+        let by = direction.distance(self.screen().height());
         if let View::List(chooser) = &mut self.view {
             chooser.step(by);
             if plain::is_on() {

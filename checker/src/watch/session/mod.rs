@@ -13,7 +13,6 @@ use std::path::{Path, PathBuf};
 
 use formats::analysis::Analysis;
 
-use self::reruns::Rerun;
 use super::changes::Changes;
 use super::context::Context;
 use super::elsewhere::Elsewhere;
@@ -31,7 +30,7 @@ use crate::progress;
 use crate::terminal::{Editor, plain, size};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::{self, Optimizer, Options, ScenarioResult};
+use runner::grading::{self, Graded, Optimizer, Options, ScenarioResult};
 use runner::processes::Interruption;
 
 /// Watches until the reader quits, or asks for a pause with the exercise. Begins by showing `message`.
@@ -88,7 +87,7 @@ pub async fn run<'c>(
             saved = session.elsewhere.next(session.exercise) => session.offer(saved)?,
             update = next_update(&mut session.grading) => session.take_update(update)?,
             (ended, result) = session.left_behind.next() => session.end_elsewhere(ended, result)?,
-            (purpose, result) = finished(&mut session.rerun) => session.end_rerun(purpose, result)?,
+            result = finished(&mut session.rerun) => session.end_rerun(result)?,
             found = finished(&mut session.search) => session.end_search(found)?,
             analysis = finished(&mut session.analysis) => session.end_analysis(analysis)?,
         };
@@ -152,8 +151,8 @@ struct Session<'c> {
     context: Context,
     grading: Option<Grading<'c>>,
     left_behind: LeftBehind<'c>,
-    /// Scenarios that are being run again.
-    rerun: Option<Rerun<'c>>,
+    /// Scenarios that are being run again for their deferred stories.
+    rerun: Option<Job<'c, Result<Graded>>>,
     /// The search after a pass.
     search: Option<Job<'c, Option<ScenarioResult>>>,
     /// The analysis of the failure that is shown.
@@ -249,7 +248,7 @@ impl<'c> Session<'c> {
     }
 
     /// Opens the picture of the failure that is shown.
-    fn open(&mut self) -> Result<Step> {
+    fn open_picture(&mut self) -> Result<Step> {
         let picture = self
             .verdict
             .failure()
@@ -378,4 +377,4 @@ To open this line with e, set `EDITOR` before you start the checker, as in
 
 const NOTHING_TO_OPEN: &str = "\
 No picture to open: no run with nodes has failed, or grading is still running.
-Press enter to check again.";
+To open a page of the book in a browser, press p, and then o.";

@@ -112,9 +112,12 @@ impl<'c> Session<'c> {
         self.refresh()
     }
 
-    /// The exercise that the key y leads to.
-    pub(super) fn destination(&self) -> Option<&'c Exercise> {
+    /// Goes to the exercise that the footer offers, if it offers one.
+    pub(super) fn accept_offer(&mut self) -> Result<Step> {
         let announced = self.left_behind.announced();
-        self.offered.or(announced.map(|verdict| verdict.exercise))
+        match self.offered.or(announced.map(|verdict| verdict.exercise)) {
+            Some(exercise) => self.switch(exercise),
+            None => Ok(Step::Stay),
+        }
     }
 }
