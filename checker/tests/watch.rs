@@ -595,6 +595,24 @@ fn the_screen_follows_a_resize_and_survives_any_size() {
 
 #[test]
 #[ignore = "slow: builds a course"]
+fn an_introduction_shrinks_before_the_story_does() {
+    let scratch = Scratch::new(60);
+    scratch.answer("answer", "41");
+    let code = std::fs::read_to_string(scratch.learner_file("answer")).unwrap();
+    scratch.write("exercises/basics/answer/stub.rs", &code);
+    let mut terminal = Terminal::start(&scratch);
+    let story = ["it is 41", "call Ask", "Hint: It is even.", "0/5 points"];
+    terminal.wait_for(&[&story[..], &["Goal      Answer."]].concat());
+
+    terminal.resize(80, 15);
+    let short = "Press i for the goal. Edit exercises/basics/answer/src/lib.rs\n✗";
+    terminal.wait_for(&[&story[..], &["The answer · exercise 1 of 2", short]].concat());
+    terminal.press("i");
+    terminal.wait_for(&["Goal      Answer."]);
+}
+
+#[test]
+#[ignore = "slow: builds a course"]
 fn the_first_of_many_errors_is_shown_whole() {
     let scratch = Scratch::new(60);
     let body =

@@ -7,7 +7,7 @@ use formats::trace::Trace;
 use super::layout::{LABELED, labeled};
 use super::story_parts::{chart_lines, paint};
 use story::observation::readable;
-use story::text::wrap;
+use story::text::{count, wrap};
 use story::timeline::Timeline;
 
 /// The parts of a failure. Any of them can be empty.
@@ -170,11 +170,7 @@ impl Brief<'_> {
             return chart_lines(trace, width, room);
         }
         let Some(timeline) = self.timeline else {
-            // A table begins with its header, and its last rows decide.
-            let (header, rows) = self.table.split_at(self.table.len().min(1));
-            let rows = &rows[rows.len().saturating_sub(room - 1)..];
-            let line = |line| formats::label::shorten(&format!("  {line}"), width);
-            return header.iter().chain(rows).map(line).collect();
+            return last_lines(self.table, width, room);
         };
         timeline
             .table(width, room)
@@ -182,6 +178,20 @@ impl Brief<'_> {
             .map(|line| paint(line))
             .collect()
     }
+}
+
+/// The end of a drawing, which decides. Its first line stays if there is room, and another counts those between.
+fn last_lines(drawing: &[String], width: usize, room: usize) -> Vec<String> {
+    let mut lines = drawing.to_vec();
+    if lines.len() > room {
+        let start = usize::from(room > 2);
+        let end = lines.len() - (room - start - 1).max(1);
+        let sign = format!("⋮ {}", count((end - start) as u64, "earlier line"));
+        lines.splice(start..end, (room > 1).then_some(sign));
+    }
+
+    let indented = |line| formats::label::shorten(&format!("  {line}"), width);
+    lines.iter().map(indented).collect()
 }
 
 /// The first lines. The last one says if there are more.
@@ -250,6 +260,16 @@ mod tests {
         let aside = "The other calls do not explain it.";
         let text = format!("{proof}\n{aside}");
         assert_eq!(abridged(&text, Some(aside), 80, 3), proof);
+    }
+
+    #[test]
+    fn a_drawing_counts_the_lines_that_it_loses() {
+        let drawing = ["head", "a", "b", "c", "d"].map(str::to_owned);
+        let shown = |room| last_lines(&drawing, 80, room).concat();
+        assert_eq!(shown(5), "  head  a  b  c  d");
+        assert_eq!(shown(4), "  head  ⋮ 2 earlier lines  c  d");
+        assert_eq!(shown(2), "  ⋮ 4 earlier lines  d");
+        assert_eq!(shown(1), "  d");
     }
 
     #[test]

@@ -10,27 +10,35 @@ pub const CONTINUED: char = '\0';
 /// What surrounds a verdict, and the room for both.
 pub struct Frame {
     pub header: Vec<String>,
-    /// Empty unless the reader is at the beginning of the exercise.
-    pub introduction: Vec<String>,
+    /// `None` unless the reader is at the beginning of the exercise.
+    pub introduction: Option<Introduction>,
     pub width: usize,
     pub height: usize,
     /// The height without a progress bar.
     pub usual: usize,
 }
 
+/// The goal of the exercise, and what to read.
+pub struct Introduction {
+    /// Follows the header.
+    pub full: Vec<String>,
+    /// Two lines that replace the header.
+    pub short: Vec<String>,
+}
+
 impl Frame {
-    /// The header and the introduction, if there is one and it leaves this many lines.
-    pub fn above(&self, needed: usize) -> Vec<String> {
-        let gap = [String::new()];
-        let lines = Page::new(
-            &[&self.header[..], &gap, &self.introduction, &gap].concat(),
-            self.width,
-        )
-        .lines;
-        match self.introduction.is_empty() || lines.len().saturating_add(needed) > self.usual {
-            true => Vec::new(),
-            false => lines,
-        }
+    /// The header and the whole introduction, if there is one and the failure `fits` into the lines below it.
+    pub fn opening(&self, fits: impl FnOnce(usize) -> bool) -> Option<Vec<String>> {
+        let (introduction, gap) = (&self.introduction.as_ref()?.full, [String::new()]);
+        let text = [&self.header[..], &gap, introduction, &gap].concat();
+        let lines = Page::new(&text, self.width).lines;
+        fits(self.usual.checked_sub(lines.len())?).then_some(lines)
+    }
+
+    /// What stands above a failure that leaves no room for the opening.
+    pub fn short_opening(&self) -> &[String] {
+        let introduction = self.introduction.as_ref();
+        introduction.map_or(&self.header, |introduction| &introduction.short)
     }
 }
 
@@ -69,9 +77,31 @@ impl Page {
             .take(height)
     }
 
-    /// Whether there are lines below that screen.
-    pub fn has_more(&self, height: usize) -> bool {
-        self.pinned.len() + self.lines.len() > self.top + height
+    /// What a screen of this height does not show.
+    pub fn hidden(&self, height: usize) -> Hidden {
+        Hidden {
+            above: self.top > 0,
+            below: self.pinned.len() + self.lines.len() > self.top + height,
+        }
+    }
+}
+
+/// Where a page has lines that are off the screen.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Hidden {
+    pub above: bool,
+    pub below: bool,
+}
+
+impl Hidden {
+    /// How the footer says so.
+    pub fn sign(self) -> Option<&'static str> {
+        match (self.above, self.below) {
+            (true, true) => Some("↑↓ more"),
+            (true, false) => Some("↑ more"),
+            (false, true) => Some("↓ more"),
+            (false, false) => None,
+        }
     }
 }
 
@@ -164,10 +194,13 @@ mod tests {
     fn scrolling_ends_with_the_last_line_at_the_bottom() {
         let mut page = Page::new(&["a\nb", "c", "d"], 9);
         page.pinned.push("total".to_owned());
-        assert!(page.has_more(3));
+        assert_eq!(page.hidden(5).sign(), None);
+        assert_eq!(page.hidden(3).sign(), Some("↓ more"));
+        page.scroll(1, 3);
+        assert_eq!(page.hidden(3).sign(), Some("↑↓ more"));
         page.scroll(isize::MAX, 3);
         assert_eq!(Vec::from_iter(page.visible(3)), ["total", "c", "d"]);
-        assert!(!page.has_more(3));
+        assert_eq!(page.hidden(3).sign(), Some("↑ more"));
         page.scroll(-9, 3);
         assert_eq!(page.top, 0);
     }

@@ -5,16 +5,13 @@ use colored::Colorize;
 use super::chooser::Chooser;
 use super::context::Context;
 use super::notices;
-use super::page::{CONTINUED, Frame, Page, fold};
+use super::page::{CONTINUED, Frame, Hidden, Introduction, Page, fold};
 use super::table_footer;
 use super::verdict::Verdict;
 use crate::book::LoadedPage;
 use crate::report::{Activity, layout::field};
-use course::model::{Course, Exercise, Kind};
+use course::model::{Course, Exercise};
 use story::text::{count, fit, wrap};
-
-/// With this many lines, a whole story fits below the introduction.
-const TALL: usize = 36;
 
 /// The keys and their actions.
 const KEYS: &str = "n next   h hint   p page   l list   o picture   ? help   q quit";
@@ -33,7 +30,7 @@ const READ_ON: &str = "Meanwhile, press p to read on.";
 
 const CHOOSE: &str = "↑ ↓ choose   enter open   esc return";
 
-const BOOK_KEYS: &str = "← → other pages  o browser  h hint  ? help";
+const BOOK_KEYS: &str = "← → pages  o browser  h hint  ? help";
 
 const SKIP: &str = "\
 You have not passed this exercise yet.
@@ -99,21 +96,19 @@ pub struct Screen<'p> {
 impl Screen<'_> {
     /// The number of lines that the page gets.
     pub fn height(&self) -> usize {
-        self.rows.saturating_sub(self.footer(false).len()).max(1)
+        let footer = self.footer(Hidden::default());
+        self.rows.saturating_sub(footer.len()).max(1)
     }
 
     /// What surrounds the verdict.
     pub fn frame(&self) -> Frame {
         let height = self.height();
-        // The first story of an incident is all the evidence there is, so it needs a small screen for itself.
-        let is_crowded =
-            self.exercise.kind == Kind::Incident && self.verdict.has_story() && height < TALL;
         Frame {
             header: self.header(),
-            introduction: match self.is_beginning() && !is_crowded {
-                true => self.introduction(),
-                false => Vec::new(),
-            },
+            introduction: self.is_beginning().then(|| Introduction {
+                full: self.introduction(),
+                short: self.short_introduction(),
+            }),
             width: self.width,
             height,
             usual: height + usize::from(self.is_busy),
@@ -152,7 +147,10 @@ impl Screen<'_> {
         lines[height - 1].retain(|letter| letter != CONTINUED);
         let has_story =
             *self.view == View::Verdict && self.verdict.has_story() && !self.verdict.has_table();
-        let footer = self.footer(page.has_more(height) || has_story && page.top == 0);
+        let mut hidden = page.hidden(height);
+        // The rest of a story is added when the reader scrolls.
+        hidden.below |= has_story && page.top == 0;
+        let footer = self.footer(hidden);
         lines.extend(
             footer
                 .iter()
@@ -163,9 +161,9 @@ impl Screen<'_> {
     }
 
     /// The score and the keys.
-    pub fn footer(&self, has_more: bool) -> Vec<String> {
+    pub fn footer(&self, hidden: Hidden) -> Vec<String> {
         if let View::Book(page) = self.view {
-            let position = if has_more { "↓ more" } else { "end" };
+            let position = hidden.sign().unwrap_or("end");
             let numbers = match page.folds {
                 ..10 => "1-9".to_owned(),
                 last => format!("01-{last}"),
@@ -180,7 +178,7 @@ impl Screen<'_> {
 
         let is_verdict = *self.view == View::Verdict;
         let has_table = is_verdict && self.verdict.has_table();
-        let status = self.status(has_more);
+        let status = self.status(hidden);
         let mut lines = vec![if has_table {
             table_footer::line(&status, self.width)
         } else {
@@ -231,7 +229,7 @@ impl Screen<'_> {
     }
 
     /// The parts of the footer's first line.
-    fn status(&self, has_more: bool) -> Vec<String> {
+    fn status(&self, hidden: Hidden) -> Vec<String> {
         let mut status = match self.view {
             View::Verdict => match self.upcoming {
                 None => self.verdict.status(&self.subject()),
@@ -255,8 +253,8 @@ impl Screen<'_> {
         if *self.view == View::Verdict && inspection.is_some_and(|shown| shown.has_exchanges()) {
             status.insert(status.len().min(1), table_footer::OPEN.to_owned());
         }
-        if has_more {
-            status.insert(status.len().min(1), "↓ more".to_owned());
+        if let Some(sign) = hidden.sign() {
+            status.insert(status.len().min(1), sign.to_owned());
         }
         if *self.view != View::Verdict && !self.latest().has_ended() {
             status.extend(self.latest().status(&self.subject()));
@@ -374,6 +372,16 @@ impl Screen<'_> {
         lines.extend_from_slice(&self.context.reading);
         if *self.view == View::Verdict {
             lines.extend(field("", keys).iter().map(|line| line.dimmed().to_string()));
+        }
+        lines
+    }
+
+    /// The title, the way to the introduction, and the file to edit.
+    fn short_introduction(&self) -> Vec<String> {
+        let mut lines = self.header();
+        if let Some(file) = lines.last_mut() {
+            let line = fit(&format!("Press i for the goal. Edit {file}"), self.width);
+            *file = line.trim_end().to_owned();
         }
         lines
     }

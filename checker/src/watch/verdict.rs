@@ -59,8 +59,11 @@ const ONLY_THE_SEARCH: &str = "The search went on after your pass, and found thi
 /// A pass lists its scenarios if that leaves this many lines for the debrief.
 const DEBRIEF: usize = 8;
 
-/// A failure needs this many lines below an introduction.
+/// A failure without a story needs this many lines below an introduction. The rest scrolls.
 const FAILURE: usize = 7;
+
+/// With fewer lines than this, a table cannot spare even two for the introduction.
+const SMALL_SCREEN: usize = 14;
 
 impl<'c> Verdict<'c> {
     /// Nothing has run yet.
@@ -411,13 +414,7 @@ impl<'c> Verdict<'c> {
     pub fn table(&mut self, frame: &Frame) -> Option<Page> {
         let failure = self.failure()?;
         let is_in_use = self.inspection.as_ref()?.is_in_use();
-        let above = frame.above(if is_in_use { usize::MAX } else { FAILURE });
-        let summary = Summary {
-            header: if above.is_empty() {
-                frame.header.clone()
-            } else {
-                Vec::new()
-            },
+        let mut summary = Summary {
             warnings: self.warnings(failure).join("\n"),
             rule: self.rule().cloned(),
             ..Summary::of(
@@ -429,11 +426,18 @@ impl<'c> Verdict<'c> {
                     .unwrap_or_default(),
             )?
         };
+        let debugger = self.debugger()?;
+        let above = if is_in_use || frame.introduction.is_none() || frame.usual < SMALL_SCREEN {
+            summary.header = frame.header.clone();
+            Vec::new()
+        } else {
+            let opening = frame.opening(|room| debugger.fits(&summary, frame.width, room));
+            opening.unwrap_or_else(|| frame.short_opening().to_vec())
+        };
+
         let [height, usual] =
             [frame.height, frame.usual].map(|lines| lines.saturating_sub(above.len()));
-        let lines = self
-            .debugger()?
-            .screen(&summary, frame.width, height, usual);
+        let lines = debugger.screen(&summary, frame.width, height, usual);
         let kept = if plain::is_on() { usize::MAX } else { 1 };
         let lines = lines
             .iter()
@@ -458,24 +462,26 @@ impl<'c> Verdict<'c> {
             .collect()
     }
 
-    /// The first screen: as much as fits of a story, or else the beginning of a text. The `introduction` stands above a
+    /// The first screen: as much as fits of a story, or else the beginning of a text. The introduction stands above a
     /// failure if there is room, and alone until there is anything to show.
     pub fn page(&self, frame: &Frame) -> Page {
-        let (header, introduction) = (&frame.header[..], &frame.introduction);
-        let (width, height, above) = (frame.width, frame.height, frame.above(FAILURE));
-        let beside = if above.is_empty() { header } else { &[] };
-        if let Some(lines) = self.brief(
-            beside,
-            width.min(WIDEST),
-            height.saturating_sub(above.len()),
-        ) {
-            return Page::new(&[above, lines].concat(), width);
+        let (width, height) = (frame.width, frame.height);
+        let brief = |header: &[String], height| self.brief(header, width.min(WIDEST), height);
+        if let Some(alone) = brief(&[], frame.usual) {
+            let lines = match frame.opening(|room| alone.len() <= room) {
+                Some(opening) => [opening, alone].concat(),
+                None => brief(frame.short_opening(), height).unwrap_or(alone),
+            };
+            return Page::new(&lines, width);
         }
-        if !above.is_empty() && self.failure().is_some() {
-            return Page::new(
-                &[above, report::warnings(&self.scan), self.text()].concat(),
-                width,
-            );
+
+        let mut header = &frame.header[..];
+        if self.failure().is_some() {
+            if let Some(opening) = frame.opening(|room| room >= FAILURE) {
+                let lines = [opening, report::warnings(&self.scan), self.text()].concat();
+                return Page::new(&lines, width);
+            }
+            header = frame.short_opening();
         }
         let above = [header, &[String::new()], &report::warnings(&self.scan)].concat();
         let skipped = Page::new(&above, width).lines.len();
@@ -494,7 +500,10 @@ impl<'c> Verdict<'c> {
                 (self.pass(result, height.saturating_sub(skipped)), 0)
             }
             _ if self.failure().is_some() => (self.text(), height / 2),
-            _ => (introduction.to_vec(), 0),
+            _ => {
+                let introduction = frame.introduction.as_ref();
+                (introduction.map_or(Vec::new(), |it| it.full.clone()), 0)
+            }
         };
         let needed = Page::new(&text[..first.min(text.len())], width).lines.len();
         let mut page = Page::new(&[above, text].concat(), width);

@@ -34,17 +34,20 @@ fn open(name: &str) -> Debugger {
     debugger
 }
 
-fn sized(debugger: &mut Debugger, width: usize, height: usize) -> Vec<String> {
-    let summary = Summary {
+fn summary() -> Summary {
+    Summary {
         observation: Observation {
             headline: "Broken".into(),
             rest: "It is.".into(),
         },
         hint: "Why? ".repeat(30) + "Explain.",
         ..Summary::default()
-    };
+    }
+}
+
+fn sized(debugger: &mut Debugger, width: usize, height: usize) -> Vec<String> {
     debugger
-        .screen(&summary, width, height, height)
+        .screen(&summary(), width, height, height)
         .iter()
         .map(|line| uncolored(line))
         .collect()
@@ -141,6 +144,59 @@ fn the_first_screen_counts_the_rows_above_and_below_it() {
     let at_the_start = sized(&mut debugger, 80, 14).concat();
     assert!(at_the_start.contains(" later rows"), "{at_the_start}");
     assert!(!at_the_start.contains('↑'), "{at_the_start}");
+}
+
+/// The numbers of rows that a screen counts as above it and below it.
+fn counted(lines: &[String]) -> [usize; 2] {
+    let text = lines.join("\n");
+    [" earlier row", " later row"].map(|noun| {
+        let number = text
+            .split_once(noun)
+            .and_then(|(before, _)| before.rsplit(' ').next());
+        number.map_or(0, |number| number.parse().unwrap())
+    })
+}
+
+#[test]
+fn every_screen_counts_the_rows_that_it_hides() {
+    for name in [LONG, "loss", "crash-and-restart", "leads/timeout"] {
+        let mut debugger = open(name);
+        for height in 6..24 {
+            let first = sized(&mut debugger, 80, height);
+            let rows = debugger.steps();
+            let earlier = rows.iter().filter(|step| **step < debugger.top).count();
+            assert_eq!(counted(&first)[0], earlier, "{first:#?}");
+            let is_marked = first[cursor(&first)..].concat().contains('✗');
+            assert!(is_marked || counted(&first)[1] > 0, "{first:#?}");
+
+            // The same holds while the reader scrolls, with a pane or without.
+            debugger.press(TOP);
+            let at_the_top = sized(&mut debugger, 80, height);
+            debugger.press(BOTTOM);
+            let at_the_bottom = sized(&mut debugger, 80, height);
+            let has_scrolled = debugger.top != rows[0];
+            let is_cut = at_the_top.concat().contains('↓');
+            assert!(is_cut || !has_scrolled, "{at_the_top:#?}");
+            assert_eq!(
+                counted(&at_the_bottom)[0] > 0,
+                has_scrolled,
+                "{at_the_bottom:#?}"
+            );
+            debugger.press(Back);
+        }
+    }
+}
+
+#[test]
+fn a_story_fits_only_where_nothing_of_it_is_hidden() {
+    let mut debugger = open("loss");
+    let least = (0..99).find(|height| debugger.fits(&summary(), 80, *height));
+    let least = least.unwrap();
+
+    let whole = sized(&mut debugger, 80, least).concat();
+    assert!(!whole.contains(['↑', '↓']), "{whole}");
+    assert_ne!(sized(&mut debugger, 80, least - 1).concat(), whole);
+    assert!(!open(LONG).fits(&summary(), 80, 14));
 }
 
 /// A coordinator adds the words of lines 10..12 twice, once from each of two workers.

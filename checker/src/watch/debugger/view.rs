@@ -14,6 +14,8 @@ const PANE: usize = 8;
 /// The words around a table get their usual space if they leave it this many lines, and ample space if they leave this many.
 const SHORT_TABLE: usize = 5;
 const TALL_TABLE: usize = 20;
+/// What was observed and the faults get this many lines on any screen.
+const LEAST_WORDS: usize = 3;
 /// An exchange is so tall that a part of it is better than empty lines, if this many fit.
 const SHORTENED_ROW: usize = 2;
 
@@ -30,7 +32,9 @@ impl Debugger {
         if plain::is_on() {
             return self.plain_screen(summary, width);
         }
-        let (above, mut below) = self.surroundings(summary, width, usual);
+        let (mut above, mut below) = self.surroundings(summary, width, usual);
+        // The words leave a line for the selected row, and one to count the others.
+        above.truncate(height.saturating_sub(2).max(LEAST_WORDS));
         let mut room = usual.saturating_sub(above.len() + below.len()).max(1);
         self.resize(width, room);
 
@@ -47,10 +51,10 @@ impl Debugger {
             below.clear();
         }
 
-        let viewport = self.rows(width, room);
-        count_hidden(lines.last_mut(), '↑', viewport.earlier, "earlier row");
-        count_hidden(below.first_mut(), '↓', viewport.later, "later row");
-        lines.extend(viewport.lines);
+        let gap_above = lines.last_mut().filter(|line| line.is_empty());
+        let gap_below = below.first_mut().filter(|line| line.is_empty());
+        let rows = self.counted_rows(width, room, gap_above, gap_below);
+        lines.extend(rows);
         if self.has_pane() {
             below = self.pane(width, height.saturating_sub(lines.len()));
         }
@@ -64,6 +68,43 @@ impl Debugger {
         }
         lines.truncate(height);
         lines
+    }
+
+    /// Whether this many lines have room for every row, with the usual words around them.
+    pub fn fits(&mut self, summary: &Summary, width: usize, height: usize) -> bool {
+        let words = self.above(summary, width, Space::Usual).len()
+            + self.below(summary, width, Space::Usual).len();
+        let room = height.saturating_sub(words);
+
+        self.resize(width, usize::MAX);
+        let steps = self.steps();
+        steps.len() <= room && self.lines_of(&steps, width).concat().len() <= room
+    }
+
+    /// The rows that fit, and the numbers of those that do not. A number takes the empty line on
+    /// its side of the table, or else a line of the table's room.
+    fn counted_rows(
+        &mut self,
+        width: usize,
+        room: usize,
+        gap_above: Option<&mut String>,
+        gap_below: Option<&mut String>,
+    ) -> Vec<String> {
+        let mut viewport = self.rows(width, room);
+        let needs_line = viewport.earlier.is_some() && gap_above.is_none()
+            || viewport.later.is_some() && gap_below.is_none();
+        if needs_line && room > 1 {
+            viewport = self.rows(width, room - 1);
+        }
+
+        let mut own_line = String::new();
+        for (sign, gap) in [(viewport.earlier, gap_above), (viewport.later, gap_below)] {
+            if let Some(sign) = sign {
+                *gap.unwrap_or(&mut own_line) += &format!(" {}", sign.dimmed());
+            }
+        }
+        viewport.lines.extend(needs_line.then_some(own_line));
+        viewport.lines
     }
 
     /// A closed exchange has no pane, and the end of a long run lists its states itself.
@@ -98,6 +139,8 @@ impl Debugger {
             TALL_TABLE
         };
         let marked_lines = Table::new(&self.timeline, width).height_of_marked(&self.timeline);
+        // The whole table has a heading, which is not shown.
+        let least_table = SHORT_TABLE.min(whole_table - 1).max(marked_lines);
         let choices = [
             (
                 (
@@ -107,7 +150,7 @@ impl Debugger {
                 whole_table,
             ),
             ((above, below), whole_table),
-            (parts(Space::Usual), SHORT_TABLE.max(marked_lines)),
+            (parts(Space::Usual), least_table),
         ];
         let fitting = choices
             .into_iter()
@@ -158,9 +201,16 @@ impl Debugger {
 
         let position = |wanted: usize| lines.partition_point(|(place, _)| *place < wanted);
         let cursor = position(selected)..position(selected + 1);
+        // The first screen reaches from the cursor to the row marked ✗, if it can.
+        let is_wrong =
+            |(_, line): &(usize, StyledLine)| matches!(line[..], [(Style::Wrong, _), ..]);
+        let wrong = lines.iter().rposition(is_wrong).filter(|_| !self.is_in_use);
+        let end = wrong.filter(|line| (cursor.end..cursor.start + room).contains(line));
+        let end = end.map_or(cursor.end, |line| position(lines[line].0 + 1));
+
         let mut first = position(place_of(self.top))
             .min(lines.len().saturating_sub(room))
-            .max(cursor.end.saturating_sub(room))
+            .max(end.saturating_sub(room))
             .min(cursor.start);
         if (1..cursor.start).contains(&first) && lines[first].0 == lines[first - 1].0 {
             let row = position(lines[first].0)..position(lines[first].0 + 1);
@@ -174,6 +224,10 @@ impl Debugger {
         self.top = steps.get(earlier).copied().unwrap_or(0);
         let last = lines.iter().skip(first).take(room).next_back();
         let later = last.map_or(0, |(place, _)| steps.len() - place - 1);
+        let later = match (later, lines.len().saturating_sub(first + room)) {
+            (0, cut) => sign('↓', cut, "more line"),
+            (rows, _) => sign('↓', rows, "later row"),
+        };
 
         let visible = lines.iter().enumerate().skip(first).take(room);
         let mut visible = Vec::from_iter(visible.map(|(index, (_, line))| {
@@ -186,17 +240,17 @@ impl Debugger {
         visible.resize(room.min(lines.len()), String::new());
         Viewport {
             lines: visible,
-            earlier,
+            earlier: sign('↑', earlier, "earlier row"),
             later,
         }
     }
 }
 
-/// The lines on the screen, and the numbers of rows above and below them.
+/// The lines on the screen, and the signs for what is above and below them.
 struct Viewport {
     lines: Vec<String>,
-    earlier: usize,
-    later: usize,
+    earlier: Option<String>,
+    later: Option<String>,
 }
 
 /// Makes a row whose first `hidden` lines are above the screen lose its end instead, because only
@@ -209,12 +263,9 @@ fn shorten_row(row: &mut [(usize, StyledLine)], hidden: usize) {
     }
 }
 
-/// Counts the rows that are off the screen, if there is an empty line for that.
-fn count_hidden(line: Option<&mut String>, arrow: char, rows: usize, noun: &str) {
-    if let Some(empty) = line.filter(|line| line.is_empty() && rows > 0) {
-        let text = format!(" {arrow} {}", count(rows as u64, noun));
-        *empty = text.dimmed().to_string();
-    }
+/// Counts what is off the screen, if anything is.
+fn sign(arrow: char, hidden: usize, noun: &str) -> Option<String> {
+    (hidden > 0).then(|| format!("{arrow} {}", count(hidden as u64, noun)))
 }
 
 /// The first line of the selected row. Its first two pieces are the time and the node.

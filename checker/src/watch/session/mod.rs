@@ -19,7 +19,7 @@ use super::elsewhere::Elsewhere;
 use super::game::Game;
 use super::grading::{Grader, Grading, Job, Update};
 use super::left_behind::LeftBehind;
-use super::page::Page;
+use super::page::{Hidden, Page};
 use super::play_requests::PlayRequests;
 use super::screen::{Screen, View};
 use super::terminal::{Inputs, Terminal};
@@ -334,7 +334,7 @@ impl<'c> Session<'c> {
 
     fn draw(&mut self) -> Result<Step> {
         if plain::is_on() {
-            let footer = self.screen().footer(false);
+            let footer = self.screen().footer(Hidden::default());
             self.terminal
                 .append([[&self.page.pinned[..], &self.page.lines].concat(), footer])?;
         } else {
