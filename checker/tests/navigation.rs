@@ -266,6 +266,32 @@ fn a_route_is_walked_to_its_last_screen() {
     tmux.press(&["q"], "exit code 0");
 }
 
+#[cfg(unix)]
+#[test]
+#[ignore = "needs tmux"]
+fn the_first_pass_offers_the_project_with_one_key() {
+    let scratch = course();
+    let manifest = "exercises/more/third/exercise.toml";
+    let text = fs::read_to_string(scratch.root().join(manifest)).unwrap();
+    scratch.write(manifest, &(text + "\n[milestone]\nproject = \"third\"\n"));
+    scratch.write("exercises/more/third/contract.md", "- It is 42.\n");
+    scratch.answer("answer", "42");
+
+    let offer = "Or go straight to \"A short way\":
+  cargo checker list --route short
+  cargo checker third
+";
+    let report = scratch.run(&["run"]);
+    assert!(report.stdout.ends_with(offer), "{report:?}");
+
+    let tmux = testkit::Tmux::small(scratch.root(), &[]);
+    tmux.shows(&[], &["Or press y to go straight to \"A short way\"."]);
+    tmux.shows(&["?"], &["y         Skip the other exercises. Quick."]);
+    tmux.shows(&["y"], &["short route, 2 of 2", "third: 0/5 points"]);
+    let again = tmux.shows(&["l", "Up", "Enter"], &["Passed. Press n"]);
+    assert!(!again.contains("press y"), "{again}");
+}
+
 #[test]
 fn leaving_a_route_returns_to_the_exercise_before_it() {
     let scratch = course();

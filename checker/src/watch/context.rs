@@ -1,7 +1,7 @@
 //! What the screen needs to know from files. It is read when something changes, so that drawing reads nothing.
 
 use crate::progress::{self, Progress};
-use crate::report::{self, Activities};
+use crate::report::{self, Activities, ProjectRoute};
 use course::model::{Course, Exercise};
 use runner::grading::Steps;
 
@@ -17,6 +17,8 @@ pub struct Context {
     pub reading: Vec<String>,
     pub steps: Steps,
     pub activities: Activities,
+    /// What a pass offers besides the next exercise, as of the last grading.
+    pub project: Option<ProjectRoute>,
     pub closing_page: Option<&'static str>,
 }
 
@@ -28,6 +30,7 @@ impl Context {
             reading: report::reading(course, exercise, &progress),
             steps: Steps::read(exercise),
             activities: Activities::for_reader(&course.root, course.edition, exercise),
+            project: None,
             closing_page: report::closing_page(course),
             progress,
         }
@@ -40,6 +43,7 @@ impl Context {
 
     pub fn after_grading(&mut self, course: &Course, exercise: &Exercise, progress: Progress) {
         self.is_last = progress.after(course, exercise).is_none();
+        self.project = ProjectRoute::after(course, exercise, &progress);
         self.progress = progress;
         self.activities.withdraw_unplayable(&course.root, exercise);
     }

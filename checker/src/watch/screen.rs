@@ -9,7 +9,7 @@ use super::page::{CONTINUED, Frame, Hidden, Introduction, Page, fold};
 use super::table_footer;
 use super::verdict::Verdict;
 use crate::book::LoadedPage;
-use crate::report::{Activity, layout::field};
+use crate::report::{Activity, ProjectRoute, layout::field};
 use course::model::{Course, Exercise};
 use story::text::{count, fit, wrap};
 
@@ -187,6 +187,9 @@ impl Screen<'_> {
 
         if is_verdict && self.verdict.is_pass() && self.upcoming.is_none() {
             lines.extend(self.next_action());
+            if let Some(project) = self.offered_project() {
+                lines.extend(wrap(&project.with_key(), self.width));
+            }
             if self.shows_debrief() && self.context.activities.suggests_quiz() {
                 lines.extend(wrap(QUIZ, self.width));
             }
@@ -315,6 +318,14 @@ impl Screen<'_> {
             lines.extend(wrap(THEN_COSTS, self.width));
         }
         lines
+    }
+
+    /// The project that the key y leads to. A notice about another exercise needs that key first.
+    pub fn offered_project(&self) -> Option<&ProjectRoute> {
+        let is_free = self.offered.is_none() && self.left_behind.is_none();
+        let has_passed = self.shows_debrief() && self.upcoming.is_none();
+        let project = self.context.project.as_ref();
+        project.filter(|_| is_free && has_passed)
     }
 
     fn keys(&self) -> &'static str {

@@ -15,7 +15,7 @@ use crate::color::Color;
 use crate::origin::Origin;
 use crate::progress::{self, Progress};
 use crate::report::layout::{WIDTH, field};
-use crate::report::{self, CompilerWarnings, Interim, Next, Report};
+use crate::report::{self, CompilerWarnings, Interim, Next, ProjectRoute, Report};
 use crate::shared_crates;
 use course::error::Result;
 use course::exit::Exit;
@@ -103,6 +103,10 @@ fn bearings(course: &Course, report: &Report<'_>, before: &Progress) -> Result<V
         }
         lines.extend(report::reading_with_command(course, exercise, &now));
         parts.push(lines);
+    }
+    if grading::exit(report.graded) == Exit::AllPassed {
+        let project = ProjectRoute::after(course, exercise, &now);
+        parts.extend(project.map(|project| project.with_commands()));
     }
     if now.current.as_ref() == Some(id)
         && let Some(earlier) = before.current(course).filter(|it| it.id != *id)

@@ -188,6 +188,11 @@ impl Session<'_> {
             }
         }
 
+        if let Some(project) = self.screen().offered_project() {
+            let text = format!("Skip the other exercises. {}", project.route.summary);
+            keys.extend(field("y", &text));
+        }
+
         if !commands.is_empty() {
             commands.insert(0, "\nIn another terminal:".to_owned());
         }

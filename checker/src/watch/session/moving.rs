@@ -114,6 +114,13 @@ impl<'c> Session<'c> {
 
     /// Goes to the exercise that the footer offers, if it offers one.
     pub(super) fn accept_offer(&mut self) -> Result<Step> {
+        if let Some(project) = self.screen().offered_project().cloned() {
+            progress::update(&self.course.root, |progress| {
+                progress.change_route(self.course, Some(&project.route));
+            })?;
+            return self.switch(course::select(self.course, &project.start)?);
+        }
+
         let announced = self.left_behind.announced();
         match self.offered.or(announced.map(|verdict| verdict.exercise)) {
             Some(exercise) => self.switch(exercise),
