@@ -292,6 +292,26 @@ fn the_first_pass_offers_the_project_with_one_key() {
     assert!(!again.contains("press y"), "{again}");
 }
 
+#[cfg(unix)]
+#[test]
+#[ignore = "needs tmux"]
+fn a_long_list_fits_a_terminal_and_is_complete_in_a_pipe() {
+    let scratch = course();
+    let mut outline = fs::read_to_string(scratch.root().join("course.toml")).unwrap();
+    for number in 1..=6 {
+        outline += &format!("[[chapter]]\nid = \"c{number}\"\ntitle = \"Later\"\nexercises = []\n");
+    }
+    scratch.write("course.toml", &outline);
+
+    let tmux = testkit::Tmux::small(scratch.root(), &["list"]);
+    insta::assert_snapshot!("short_list", tmux.shows(&[], &["exit code"]));
+    let piped = scratch.run(&["list"]).stdout;
+    assert!(
+        piped.contains("The third") && !piped.contains("| more"),
+        "{piped}"
+    );
+}
+
 #[test]
 fn leaving_a_route_returns_to_the_exercise_before_it() {
     let scratch = course();

@@ -29,7 +29,7 @@ const VALUE: &str = "1";
 fn commands_in(literal: &str) -> Vec<Vec<String>> {
     let text = String::from_iter(literal.split("\\\n").map(str::trim_start));
     let command = |rest: &str| {
-        let end = rest.find(['`', '"', '\\', '\n', '<', '[', ',', ';', '(']);
+        let end = rest.find(['`', '"', '\\', '\n', '<', '[', ',', ';', '(', '|']);
         let words = rest[..end.unwrap_or(rest.len())].split_whitespace();
         words.map(str::to_owned).collect()
     };

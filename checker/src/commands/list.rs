@@ -1,6 +1,6 @@
 //! `list`: the exercises and the reader's progress.
 
-use std::io::Write;
+use std::io::{self, IsTerminal, Write};
 
 use crate::cli::ListArgs;
 use crate::origin::Origin;
@@ -8,11 +8,12 @@ use crate::progress::{self, Day, Progress};
 use crate::quiz;
 use crate::report::layout::WIDTH;
 use crate::report::{Listing, RouteLessons, closing_page, hours};
+use crate::terminal;
 use course::book::map::Outline;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::leftovers::{Leftover, leftovers};
-use course::model::{Course, Edition, Route};
+use course::model::{Course, Edition, Exercise, Route};
 use course::quiz::{Quiz, load};
 use runner::cache::{Entry, Key};
 use serde::Serialize;
@@ -23,8 +24,14 @@ use story::words::capitalized;
 /// What `--route` takes to follow no route.
 const ALL: &str = "all";
 
+const SEE_ALL: &str = "To see all chapters and routes in full, run `cargo checker list | more`.";
+
+const RESTORE: &str = "To restore your progress from your code, run `cargo checker run --all`.";
+
+const LEFTOVERS: &str = "The full list also names files that are left over from earlier exercises.";
+
 /// Prints the exercises of the reader's route, or all, with their state, points and minutes. With `--route`, follows that
-/// route from now on.
+/// route from now on. A terminal that has no room for all gets only the current chapter in full.
 ///
 /// # Errors
 /// If there is no such route, or if progress cannot be read or written.
@@ -44,72 +51,132 @@ pub fn list(course: &Course, args: &ListArgs, out: &mut dyn Write) -> Result<Exi
     let outline = outline(course, &key);
     let lessons = route_lessons(&outline, &progress, &key);
     let listing = Listing::with_lessons(course, &progress, current.as_slice(), &lessons);
-    writeln!(out, "{}", listing.total)?;
+    let leftovers = Entry::new(&course.root, "leftovers");
     let is_begun = |it| !progress::is_untouched(course, it);
-    if progress.exercises.is_empty() && course.exercises().any(is_begun) {
-        writeln!(
-            out,
-            "To restore your progress from your code, run `cargo checker run --all`."
-        )?;
+    let parts = Parts {
+        current: current.map_or("", |it| &it.id),
+        has_lost_progress: progress.exercises.is_empty() && course.exercises().any(is_begun),
+        summary: progress.route(course).map(|route| &*route.summary),
+        origins: origin_notes(course)?,
+        hours: current.map(|_| hours(&outline, &progress)),
+        advice: advice(course, &progress, current, &listing)?,
+        leftovers: leftovers.read_or_write(&key, &|| leftovers_text(course)),
+        listing,
+    };
+
+    let mut lines = parts.in_full();
+    if io::stdout().is_terminal() {
+        // The prompt takes the last line.
+        let height = terminal::size().1 - 1;
+        if lines.len() > height {
+            lines = parts.on_screen(height);
+        }
     }
-    if let Some(route) = progress.route(course) {
-        writeln!(out, "{}", wrap(&route.summary, WIDTH).join("\n"))?;
+    writeln!(out, "{}", lines.join("\n"))?;
+    Ok(Exit::AllPassed)
+}
+
+/// All that `list` has to say.
+struct Parts<'c> {
+    listing: Listing,
+    /// The id of the current exercise.
+    current: &'c str,
+    has_lost_progress: bool,
+    /// The summary of the reader's route.
+    summary: Option<&'c str>,
+    origins: Vec<String>,
+    hours: Option<String>,
+    advice: Vec<String>,
+    leftovers: String,
+}
+
+impl Parts<'_> {
+    fn head(&self) -> Vec<String> {
+        let mut lines = vec![self.listing.total.clone()];
+        lines.extend(self.has_lost_progress.then(|| RESTORE.to_owned()));
+        lines
     }
-    for line in listing.lines(current.map_or("", |it| &it.id)) {
-        writeln!(out, "{line}")?;
+
+    fn in_full(&self) -> Vec<String> {
+        let mut lines = self.head();
+        lines.extend(self.summary.iter().flat_map(|text| wrap(text, WIDTH)));
+        lines.extend(self.listing.lines(self.current).lines);
+        lines.push(String::new());
+        for paragraph in self.origins.iter().chain(&self.hours) {
+            lines.extend(wrap(paragraph, WIDTH));
+            lines.push(String::new());
+        }
+        lines.extend_from_slice(&self.advice);
+        lines.extend(self.leftovers.lines().map(str::to_owned));
+        lines
     }
-    writeln!(out)?;
-    for note in origin_notes(course)? {
-        writeln!(out, "{}\n", wrap(&note, WIDTH).join("\n"))?;
+
+    fn on_screen(&self, height: usize) -> Vec<String> {
+        let mut lines = self.head();
+        let mut foot = vec![SEE_ALL.to_owned()];
+        foot.extend((!self.leftovers.is_empty()).then(|| LEFTOVERS.to_owned()));
+        foot.extend_from_slice(&self.advice);
+
+        let room = height.saturating_sub(lines.len() + 1 + foot.len());
+        let chapters = self.listing.on_screen(self.current, room);
+        let hours = Vec::from_iter(self.hours.iter().flat_map(|text| wrap(text, WIDTH)));
+        let has_room_for_hours = chapters.len() + hours.len() <= room;
+
+        lines.extend(chapters);
+        lines.push(String::new());
+        if has_room_for_hours {
+            lines.extend(hours);
+        }
+        lines.extend(foot);
+        lines
     }
-    if current.is_some() {
-        let hours = hours(&outline, &progress);
-        writeln!(out, "{}\n", wrap(&hours, WIDTH).join("\n"))?;
-    }
+}
+
+/// What to do next.
+fn advice(
+    course: &Course,
+    progress: &Progress,
+    current: Option<&Exercise>,
+    listing: &Listing,
+) -> Result<Vec<String>> {
+    let mut lines = Vec::new();
     if let (Some(id), None) = (&progress.route, progress.route(course)) {
         let id = id.escape_debug();
-        writeln!(
-            out,
-            "You were following the route `{id}`, which this course does not have."
-        )?;
-        writeln!(out, "To forget it, run `cargo checker list --route {ALL}`.")?;
+        lines.extend([
+            format!("You were following the route `{id}`, which this course does not have."),
+            format!("To forget it, run `cargo checker list --route {ALL}`."),
+        ]);
     }
     if listing.passed_once > 0 {
-        writeln!(
-            out,
-            "To see what passes now, run `cargo checker run --all`."
-        )?;
+        lines.push("To see what passes now, run `cargo checker run --all`.".to_owned());
     }
+
     match (current, current.and_then(|it| progress.after(course, it))) {
-        (None, _) => writeln!(out, "There are no exercises yet. Add one to `course.toml`.")?,
+        (None, _) => lines.push("There are no exercises yet. Add one to `course.toml`.".to_owned()),
         (Some(_), None) => {
-            match course.edition {
-                Edition::Authors => writeln!(
-                    out,
-                    "All passed. To see a solution, run `cargo checker solution`."
-                )?,
-                Edition::Students => writeln!(out, "All passed. Congratulations!")?,
-            }
+            let end = match course.edition {
+                Edition::Authors => "To see a solution, run `cargo checker solution`.",
+                Edition::Students => "Congratulations!",
+            };
+            lines.push(format!("All passed. {end}"));
             if let Some(page) = closing_page(course) {
-                writeln!(out, "The book ends with book/src/{page}.")?;
+                lines.push(format!("The book ends with book/src/{page}."));
             }
         }
         (Some(current), Some(_)) => {
             let file = current.relative(&course.root, &current.learner_file());
-            writeln!(out, "→ {file}\nContinue with `cargo checker`.")?;
+            lines.push(format!("→ {file}"));
+            lines.push("Continue with `cargo checker`.".to_owned());
         }
     }
-    if let due @ 1.. = due(course, &progress)? {
+
+    if let due @ 1.. = due(course, progress)? {
         let questions = count(due as u64, "quiz question");
-        writeln!(
-            out,
+        lines.push(format!(
             "Due for review: {questions}. Run `cargo checker quiz --review`."
-        )?;
+        ));
     }
-    let leftovers =
-        Entry::new(&course.root, "leftovers").read_or_write(&key, &|| leftovers_text(course));
-    write!(out, "{leftovers}")?;
-    Ok(Exit::AllPassed)
+    Ok(lines)
 }
 
 /// Says which programs and which passes build on one of the course's designs.

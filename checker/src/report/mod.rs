@@ -58,7 +58,7 @@ pub(crate) use interim::{Interim, STALLED};
 pub use json::FORMAT;
 pub(crate) use json::{all_as_json, as_json};
 pub(crate) use junit::as_junit;
-pub use listing::Listing;
+pub use listing::{Listing, Marked};
 pub(crate) use observation::Observation;
 pub(crate) use outcome::other_failures;
 pub use outcome::{headline, hint, in_full};

@@ -2,14 +2,14 @@
 
 use super::page::{Page, fold};
 use crate::progress::Progress;
-use crate::report::Listing;
+use crate::report::{Listing, Marked};
 use course::model::{Course, Exercise};
 
 /// All exercises, and the one that the arrow points at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chooser {
     listing: Listing,
-    /// An index of the listing's rows, of which there is at least one.
+    /// An index of the listing's ids, of which there is at least one.
     row: usize,
     /// How to follow a route, if the course has one and the reader follows none.
     advice: Option<String>,
@@ -19,7 +19,7 @@ impl Chooser {
     /// Points at `exercise`.
     pub fn new(course: &Course, progress: &Progress, exercise: &Exercise) -> Chooser {
         let listing = Listing::new(course, progress, &Vec::from_iter(course.exercises()));
-        let row = listing.rows.iter().position(|(id, _)| *id == exercise.id);
+        let row = listing.ids().iter().position(|id| *id == exercise.id);
         let route = course
             .routes
             .first()
@@ -38,19 +38,19 @@ impl Chooser {
 
     /// Moves the arrow by this many exercises, as far as there are any.
     pub fn step(&mut self, by: isize) {
-        let last = self.listing.rows.len() - 1;
+        let last = self.listing.ids().len() - 1;
         self.row = self.row.saturating_add_signed(by).min(last);
     }
 
     /// The id that the arrow points at.
     pub fn chosen(&self) -> &str {
-        &self.listing.rows[self.row].0
+        self.listing.ids()[self.row]
     }
 
     /// The list, with the arrow in the middle of the screen.
     pub fn page(&self, width: usize, height: usize) -> Page {
-        let lines = self.listing.lines(self.chosen());
-        let above = Page::new(&lines[..self.listing.rows[self.row].1], width);
+        let Marked { lines, arrow } = self.listing.lines(self.chosen());
+        let above = Page::new(&lines[..arrow], width);
         let mut page = Page::new(&lines, width);
         page.pinned = fold(&self.listing.total, width);
         page.pinned
