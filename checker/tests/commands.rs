@@ -212,6 +212,7 @@ fn help_and_usage() {
     let course = Course::new();
     let commands: &[&[&str]] = &[
         &["--help"],
+        &["help"],
         &["hint", "--help"],
         &["lisst"],
         &["reset", "--all", "doubling"],
@@ -278,8 +279,11 @@ fn a_reader_that_leaves_early_is_no_error() {
 
 #[test]
 fn the_short_help_leaves_room_for_cargo_and_a_prompt() {
-    let output = Course::new().command(&["-h"]).output().unwrap();
-    let help = String::from_utf8(output.stdout).unwrap();
+    let [help, short] = ["--help", "-h"].map(|flag| {
+        let output = Course::new().command(&[flag]).output().unwrap();
+        String::from_utf8(output.stdout).unwrap()
+    });
+    assert_eq!(help, short);
     assert!(
         help.lines().count() <= 21 && help.lines().all(|line| line.len() <= 80),
         "{help}"

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-/// The exit codes, worst last. `cargo checker --help` lists them.
+/// The exit codes, worst last. `cargo checker help` lists them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exit {
     /// 0: the command succeeded, and everything that was graded passed.

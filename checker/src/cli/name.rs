@@ -7,7 +7,7 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, Parser};
 
 use super::Cli;
-use super::help::with_help;
+use super::help::{with_manual, with_summary};
 use course::diagnostics::problem::closest;
 
 /// A word that is not a command, and so may name an exercise or a chapter.
@@ -24,7 +24,11 @@ pub fn parse() -> (Cli, Option<Name>) {
     let mut error = match Cli::try_parse() {
         Ok(cli) => return (cli, None),
         Err(error) if error.kind() == ErrorKind::DisplayHelp => {
-            let program = with_help(Cli::command(), env::args_os().any(|word| word == "-h"));
+            let program = if env::args_os().any(|word| word == "-h" || word == "--help") {
+                with_summary(Cli::command())
+            } else {
+                with_manual(Cli::command())
+            };
             program.try_get_matches().err().unwrap_or(error).exit()
         }
         Err(error) => error,
