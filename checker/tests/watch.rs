@@ -598,8 +598,14 @@ fn the_screen_follows_a_resize_and_survives_any_size() {
 fn an_introduction_shrinks_before_the_story_does() {
     let scratch = Scratch::new(60);
     scratch.answer("answer", "41");
-    let code = std::fs::read_to_string(scratch.learner_file("answer")).unwrap();
-    scratch.write("exercises/basics/answer/stub.rs", &code);
+    // As in an incident, the stub itself has a story.
+    let marked = "// BEGIN SOLUTION\n    // STUB: 41\n    42\n    // END SOLUTION";
+    let solution = STUB.replace("todo!(\"find the answer\")", marked);
+    scratch.write("solutions/basics/answer/src/lib.rs", &solution);
+    let manifest = "exercises/basics/answer/exercise.toml";
+    let text = std::fs::read_to_string(scratch.root().join(manifest)).unwrap();
+    scratch.write(manifest, &text.replace("Answer.", &"Answer. ".repeat(30)));
+
     let mut terminal = Terminal::start(&scratch);
     let story = ["it is 41", "call Ask", "Hint: It is even.", "0/5 points"];
     terminal.wait_for(&[&story[..], &["Goal      Answer."]].concat());
