@@ -55,6 +55,8 @@ pub mod sample;
 #[doc(hidden)]
 pub mod selection;
 mod span;
+#[doc(hidden)]
+pub mod table;
 mod time;
 pub mod trace;
 #[doc(hidden)]

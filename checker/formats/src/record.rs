@@ -26,6 +26,7 @@ use crate::assertion::AssertionNote;
 use crate::cost_note::CostNote;
 use crate::extended_search::SearchNote;
 use crate::plan::Plan;
+use crate::table::Table;
 use crate::trace::Trace;
 
 /// The [`Line`] format that this version writes.
@@ -254,11 +255,13 @@ pub struct Story {
     pub operations: Vec<String>,
     /// What one operation is called, such as `write`, `call` or `step`; for "two faults and one write are enough".
     pub operation_noun: String,
-    /// The Unicode diagram, at most 80 columns wide. For functions, the table that the suite builds with
-    /// `row`, if any.
+    /// The Unicode diagram, at most 80 columns wide. For functions, a drawing of `table`.
     pub diagram: Vec<String>,
     /// The number of rows in `diagram`, without its header and remarks. A chart has none.
     pub rows: usize,
+    /// For functions, the table that the suite builds with `row`, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub table: Option<Table>,
     /// The plan that replays it.
     pub plan: Plan,
     /// The run as data, or `None` for functions.

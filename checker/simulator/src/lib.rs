@@ -129,7 +129,9 @@ pub use node::any_node::{AnyNode, AnyTimer};
 pub use node::call::Call;
 pub use node::context::Context;
 pub use node::disk::{Disk, File};
-pub use story::table::{row, table};
+#[doc(hidden)]
+pub use story::table::state_probe;
+pub use story::table::{expected_state, row, table};
 pub use suite::break_it::{BreakIt, break_it};
 pub use suite::cases::{Cases, cases};
 pub use suite::clients::deadline::Deadline;

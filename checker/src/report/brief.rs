@@ -2,6 +2,7 @@
 
 use colored::Colorize;
 use formats::check_message::{is_listed_call, is_marked_call};
+use formats::table::Table;
 use formats::trace::Trace;
 
 use super::layout::{LABELED, labeled};
@@ -35,7 +36,9 @@ pub struct Brief<'a> {
     pub timeline: Option<&'a Timeline<'a>>,
     /// The run, if a chart tells it.
     pub charted: Option<&'a Trace>,
-    /// The table of a function, or the diagram of a run without a timeline.
+    /// The table of a function.
+    pub function: Option<&'a Table>,
+    /// The drawing of a run that has none of these.
     pub table: &'a [String],
     /// The sentence on its cause.
     pub cause: &'a str,
@@ -156,8 +159,11 @@ impl Brief<'_> {
             }
             Part::Inputs => text("Input", &self.inputs.join("; ")),
             Part::AboveRows | Part::BelowRows => Vec::from_iter(
-                (self.timeline.is_some() || self.charted.is_some() || !self.table.is_empty())
-                    .then(String::new),
+                (self.timeline.is_some()
+                    || self.charted.is_some()
+                    || self.function.is_some()
+                    || !self.table.is_empty())
+                .then(String::new),
             ),
             Part::Rows => self.rows(width, room),
             Part::Cause => text("Cause", self.cause),
@@ -168,6 +174,9 @@ impl Brief<'_> {
     fn rows(&self, width: usize, room: usize) -> Vec<String> {
         if let Some(trace) = self.charted {
             return chart_lines(trace, width, room);
+        }
+        if let Some(table) = self.function {
+            return super::table::on_screen(table, width, room);
         }
         let Some(timeline) = self.timeline else {
             return last_lines(self.table, width, room);

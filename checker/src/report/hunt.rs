@@ -6,12 +6,13 @@ use story::timeline::Timeline;
 
 /// The story in at most `height` lines. It names no cause or suspect, because that is the question.
 pub fn hunted(case: &Case, width: usize, height: usize) -> Vec<String> {
-    let (trace, table) = match &case.picture {
-        Picture::Trace(trace) => (Some(trace), &[][..]),
-        Picture::Text(lines) | Picture::Table(lines) => (None, &lines[..]),
+    let (trace, function, table) = match &case.picture {
+        Picture::Trace(trace) => (Some(trace), None, &[][..]),
+        Picture::Rows(table) => (None, Some(table), &[][..]),
+        Picture::Text(lines) | Picture::Table(lines) => (None, None, &lines[..]),
     };
     let timeline = trace.and_then(Timeline::of).map(Timeline::without_suspect);
-    let is_function = matches!(case.picture, Picture::Table(_));
+    let is_function = matches!(case.picture, Picture::Rows(_) | Picture::Table(_));
     let brief = Brief {
         promise: ("Promise", &case.promise),
         broken: ("Broken", &case.broken),
@@ -21,6 +22,7 @@ pub fn hunted(case: &Case, width: usize, height: usize) -> Vec<String> {
         inputs: if is_function { &case.operations } else { &[] },
         timeline: timeline.as_ref(),
         charted: trace.filter(|trace| trace.chart.is_some()),
+        function,
         table,
         ..Brief::default()
     };

@@ -32,6 +32,7 @@ pub mod story;
 mod story_lists;
 mod story_parts;
 mod story_rows;
+mod table;
 #[cfg(test)]
 mod tests;
 mod text;

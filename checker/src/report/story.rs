@@ -152,7 +152,10 @@ pub(super) fn analyzed(
         .trace
         .as_ref()
         .and_then(|trace| Timeline::new(Cow::Borrowed(trace), analysis));
-    if !story.diagram.is_empty()
+    if let Some(table) = &story.table {
+        lines.push(String::new());
+        lines.extend(super::table::in_report(table, detail));
+    } else if !story.diagram.is_empty()
         && (timeline.is_none() || detail == Detail::Diagram && !plain::is_on())
     {
         lines.push(String::new());

@@ -125,6 +125,7 @@ fn story(faults: &[&str], operations: &[&str]) -> Box<Story> {
         )),
         operations: owned(operations),
         rows: 2,
+        table: None,
         operation_noun: "write".to_owned(),
         diagram: vec![
             "  time  client       n0           n1           n2".to_owned(),

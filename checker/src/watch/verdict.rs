@@ -603,6 +603,7 @@ impl<'c> Verdict<'c> {
             },
             timeline: None,
             charted: story.trace.as_ref().filter(|trace| trace.chart.is_some()),
+            function: story.table.as_ref(),
             table: &story.diagram,
             cause: "",
             hint: report::hint(failure),

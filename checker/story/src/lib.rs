@@ -8,6 +8,7 @@ pub mod observation;
 pub mod operations;
 mod padding;
 pub mod picture;
+pub mod table;
 pub mod text;
 pub mod timeline;
 mod validate;

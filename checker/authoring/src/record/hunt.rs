@@ -180,7 +180,9 @@ impl<'p> Suspect<'p> {
         let picture = match story.trace.map(super::traces::lean) {
             Some(trace) if is_small(&trace) => Picture::Trace(trace),
             Some(_) => Picture::Text(story.diagram),
-            None => Picture::Table(story.diagram),
+            None => story
+                .table
+                .map_or(Picture::Table(story.diagram), Picture::Rows),
         };
         Case {
             culprit: self.bug(),

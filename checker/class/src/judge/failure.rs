@@ -1,9 +1,10 @@
 //! Puts a submission's failure into words. Its trace is untrusted, so the story has a table only if the trace is small and
-//! consistent, and otherwise the diagram that the suite drew.
+//! consistent, and otherwise the diagram that the suite drew. The same goes for the table of a function.
 
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use formats::record::Story;
 use formats::trace::{EventKind, Gap, Trace};
 use formats::trace_limits;
 
@@ -23,6 +24,10 @@ const COMPARISONS: usize = 1 << 31;
 /// The story of a failure, with its hint.
 pub fn describe(report: &Report<'_>, result: &ScenarioResult) -> String {
     let mut result = result.clone();
+    if let Some(story) = story_mut(&mut result.outcome) {
+        story.table.take_if(|table| !table.fits());
+    }
+
     if trace_mut(&mut result.outcome).is_some_and(|trace| is_usable(trace)) {
         // An inconsistency that we have not thought of must not end the grading of a class.
         let table = catch_unwind(AssertUnwindSafe(|| text(report, &result)));
@@ -65,10 +70,14 @@ fn fitting<'t>(lines: impl Iterator<Item = &'t &'t str>, room: usize) -> usize {
 
 /// The trace of a failure, if it has one.
 pub fn trace_mut(outcome: &mut Outcome) -> Option<&mut Trace> {
+    story_mut(outcome)?.trace.as_mut()
+}
+
+fn story_mut(outcome: &mut Outcome) -> Option<&mut Story> {
     match outcome {
         Outcome::Broken(story)
         | Outcome::Storm(story)
-        | Outcome::Crashed(Crash::Panicked(story)) => story.trace.as_mut(),
+        | Outcome::Crashed(Crash::Panicked(story)) => Some(story),
         _ => None,
     }
 }
@@ -112,7 +121,8 @@ fn is_causal(trace: &Trace) -> bool {
 mod tests {
     use std::sync::LazyLock;
 
-    use formats::record::{Effort, Story};
+    use formats::record::Effort;
+    use formats::table::{Row, Table};
     use serde_json::Value;
 
     use super::*;
@@ -182,6 +192,46 @@ mod tests {
                 text.contains(DIAGRAM) && text.ends_with(HINT),
                 "{number}: {text}"
             );
+        }
+    }
+
+    #[test]
+    fn only_a_small_table_of_a_function_is_drawn() {
+        let with = |damage: fn(&mut Table)| {
+            let row = Row {
+                cells: vec!["a cell".to_owned()],
+                ..Row::default()
+            };
+            let mut table = Table {
+                columns: vec!["step".to_owned()],
+                rows: vec![row],
+                ..Table::default()
+            };
+            damage(&mut table);
+            shown(Story {
+                table: Some(table),
+                trace: None,
+                ..recorded()
+            })
+        };
+
+        let odd: [fn(&mut Table); 4] = [
+            |_| (),
+            |table| table.rows[0].cells.push("one too many".to_owned()),
+            |table| table.rows.insert(0, Row::default()),
+            |table| table.rows[0].unrecorded = Some(u64::MAX),
+        ];
+        for text in odd.map(with) {
+            assert!(text.contains("a cell") && !text.contains(DIAGRAM), "{text}");
+        }
+
+        let large: [fn(&mut Table); 3] = [
+            |table| table.rows.resize(301, Row::default()),
+            |table| table.columns.resize(1_000, String::new()),
+            |table| table.rows[0].expected_state = Some("x".repeat(5_000)),
+        ];
+        for text in large.map(with) {
+            assert!(text.contains(DIAGRAM) && text.ends_with(HINT), "{text}");
         }
     }
 

@@ -7,6 +7,7 @@ use std::path::Path;
 
 use formats::diagram;
 use formats::plan::Plan;
+use formats::table::{Room, Table};
 use formats::trace::Trace;
 use serde::{Deserialize, Serialize};
 use story::can_be_drawn;
@@ -100,6 +101,8 @@ pub enum Picture {
     /// The diagram of a run that is too large to keep.
     Text(Vec<String>),
     /// The table of a function.
+    Rows(Table),
+    /// The same as text, in an older file. It is empty if the suite builds no table.
     Table(Vec<String>),
 }
 
@@ -191,6 +194,13 @@ impl Case {
             prompt: match &self.picture {
                 Picture::Text(lines) | Picture::Table(lines) if !lines.is_empty() => {
                     format!("{PROMPT}\n\n{}", fenced(lines))
+                }
+                Picture::Rows(table) => {
+                    let room = Room {
+                        width: CODE,
+                        ..Room::REPORT
+                    };
+                    format!("{PROMPT}\n\n{}", fenced(&story::table::lines(table, room)))
                 }
                 _ => PROMPT.to_owned(),
             },

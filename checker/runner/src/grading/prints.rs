@@ -116,9 +116,13 @@ pub fn add(story: &mut Story, outputs: &[Prints]) {
         None => {
             let lines = lines.remove(&None).unwrap_or_default();
             let last = &lines[lines.len().saturating_sub(LINES)..];
-            story.diagram.extend(last.iter().map(|line| {
+            let shown = Vec::from_iter(last.iter().map(|line| {
                 formats::label::shorten(&format!("● {}", Note::Printed(visible(line))), 78)
             }));
+            story.diagram.extend_from_slice(&shown);
+            if let Some(table) = &mut story.table {
+                table.printed = shown;
+            }
         }
     }
 }

@@ -22,5 +22,6 @@ pub(crate) mod pulse;
 pub(crate) mod random;
 pub(crate) mod safety;
 pub(crate) mod salt;
+pub(crate) mod sorting;
 pub(crate) mod stack;
 pub(crate) mod work;

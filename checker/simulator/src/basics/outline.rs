@@ -26,7 +26,7 @@ pub(super) fn unwrapped<'v, 't>(value: &'v Value<'t>) -> &'v Value<'t> {
 }
 
 /// Returns whether a value is a list, a set or a map.
-pub(super) fn is_collection(value: &Value<'_>) -> bool {
+pub(crate) fn is_collection(value: &Value<'_>) -> bool {
     value.name.is_empty() && matches!(value.bracket, Some('[' | '{'))
 }
 

@@ -3,13 +3,14 @@
 use std::any::Any;
 use std::rc::Rc;
 
+use formats::table::Table;
 use serde_json::Value;
 
 use super::claims::{Activity, Claims};
 use super::scope::Scope;
+use super::shrink::InnerList;
 use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault, tidy};
 use crate::basics::promise::Broken;
-use crate::diagram::Diagram;
 use crate::faults::{Faults, LoadLimits, Pattern};
 use crate::node::payload::Payload;
 use crate::node::storm::Storm;
@@ -145,6 +146,7 @@ pub(crate) struct Settings {
     /// If messages use connections: the longest time until a node learns of a break, in microseconds.
     pub connection_notice: Option<u64>,
     pub before_sending: Option<crate::world::BeforeSending>,
+    pub inner_list: Option<Rc<dyn InnerList>>,
     pub has_long_calls: bool,
     pub reports_simplest_failure: bool,
     pub fails_on_assertions: bool,
@@ -314,7 +316,7 @@ pub(crate) struct Outcome {
     /// The chart that the check made, if that is to tell the run.
     pub chart: Option<Chart>,
     /// The table of a function's inputs and results.
-    pub table: Diagram,
+    pub table: Option<Table>,
     /// The keys of the messages in the trace.
     pub keys: Vec<(MessageKey, u32)>,
     pub eventful: Option<Eventful>,

@@ -11,6 +11,7 @@ use crate::diagram::Diagram;
 use crate::plan::Fault;
 use crate::record::{Run, Story};
 use crate::story::fault_list::FaultList;
+use crate::story::table;
 use crate::story::words::Names;
 use crate::trace::{Client, EventKind, SCRIPT, Trace, TraceCall};
 
@@ -71,7 +72,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
     let plan = plan_of(settings, input, planned);
     let diagram = match &trace {
         Some(trace) if !settings.names.is_empty() => Diagram::of(trace),
-        _ => traced.table,
+        _ => traced.table.as_ref().map(table::draw).unwrap_or_default(),
     };
     Story {
         promise,
@@ -85,6 +86,7 @@ pub(crate) fn tell(finding: Finding<'_>) -> Story {
         operation_noun: settings.noun.clone(),
         diagram: diagram.lines,
         rows: diagram.rows,
+        table: traced.table,
         plan,
         trace,
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::unchecked::Unchecked;
 use crate::basics::json::from_json;
-use crate::basics::panics::{catch, tidy};
+use crate::basics::panics::tidy;
 use crate::basics::random::Random;
 use crate::examine::{
     Experiment, Input, Journaling, Operation, Outcome, Settings, Watch, classify,
@@ -58,6 +58,7 @@ where
             what_if: None,
             connection_notice: None,
             before_sending: None,
+            inner_list: None,
             has_long_calls: false,
             reports_simplest_failure: false,
             fails_on_assertions: false,
@@ -179,7 +180,7 @@ impl<T: Clone + Debug + Serialize + DeserializeOwned + 'static> Experiment for R
             let with = &format!("{steps:?}");
             journal(Announcement::EnteringFunction { with });
         }
-        let (result, table) = with_table(watch.trace, || catch(|| (self.check)(&steps)));
+        let (result, table) = with_table(watch.trace, &|| (self.check)(&steps));
         if let (Journaling::To(journal), Ok(())) = (&watch.journal, &result) {
             journal(Announcement::Left);
         }

@@ -11,7 +11,6 @@ use super::simulation::{Always, Check, Contract};
 use crate::basics::json::from_json;
 use crate::basics::panics::{Caught, catch, suite_is_at_fault};
 use crate::basics::safety::{self, Property};
-use crate::diagram::Diagram;
 use crate::examine::{
     Activity, Cause, Claims, Experiment, Explorable, Failure, FaultChoice, Input, Journaling,
     Operation, Outcome, Settings, Watch, classify,
@@ -640,7 +639,7 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         eventful: world.observers.eventful.take(),
         targets: world.take_targets(),
         sightings: world.observers.sightings.take(),
-        table: Diagram::default(),
+        table: None,
         chart: None,
         replay: None,
         trace: world.into_trace(text, blame),

@@ -69,6 +69,7 @@ fn default_settings() -> Settings {
         what_if: None,
         connection_notice: None,
         before_sending: None,
+        inner_list: None,
         has_long_calls: false,
         reports_simplest_failure: false,
         fails_on_assertions: false,

@@ -352,6 +352,16 @@ impl<N: Node> Specification<N> {
         self
     }
 
+    /// Lets shrinking remove items from a list inside a request, such as the writes of a batch. `list` returns that list, if
+    /// the request has one. The contract must allow the request with any of the items. Default: requests stay whole.
+    pub fn shrink_inside<T: Clone + 'static>(
+        mut self,
+        list: fn(&mut N::Request) -> Option<&mut Vec<T>>,
+    ) -> Self {
+        self.scenario.settings.inner_list = Some(Rc::new(list));
+        self
+    }
+
     /// Lets stories show up to 160 characters of each request and response. Default: 36.
     pub fn long_calls_in_stories(mut self) -> Self {
         self.scenario.settings.has_long_calls = true;

@@ -98,6 +98,7 @@ impl Task {
             operation_noun: String::new(),
             rows: miss.drawing.len(),
             diagram: miss.drawing,
+            table: None,
             plan: Plan {
                 format: PLAN_FORMAT,
                 check_at: None,

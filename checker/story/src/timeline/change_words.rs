@@ -1,6 +1,11 @@
 //! Puts a change of a node's state into the words of a row.
 
-use super::changes::{Change, LONGEST, Shape, elide};
+use super::changes::{Change, LONGEST, Shape, changes, elide};
+
+/// Each difference between two `Debug` texts, in words.
+pub fn describe_changes(before: &str, after: &str) -> Vec<String> {
+    changes(before, after).iter().map(change).collect()
+}
 
 /// `total 0 → 1`, `log gains x`, or `seen[1] = 0`.
 pub fn change(change: &Change) -> String {

@@ -60,6 +60,7 @@ use formats::trace::{Trace, TraceSpanKind};
 
 pub use cause::Cause;
 pub use cells::{Cells, Effect, Style};
+pub use change_words::describe_changes;
 pub use changes::elide;
 pub use details::{Details, Field};
 pub use exchanges::Exchanges;

@@ -1,17 +1,16 @@
 //! Two runs of the same plan must be the same. If they are not, this module finds the first difference.
 
 mod excerpts;
-mod sorting;
 
 use super::experiment::{Input, Outcome, Watch};
 use super::inquiry::Inquiry;
+use crate::basics::sorting::in_order;
 use crate::record::{Cause, Difference, Run, Verdict};
 use crate::story::events::{Line, lines};
 use crate::trace::{EventKind, Trace};
 use crate::world::Callback;
 use excerpts::{ROOM, excerpts};
 use formats::label::shorten;
-use sorting::in_order;
 
 /// How many pairs of runs to try until a recorded pair differs.
 const ATTEMPTS: usize = 50;

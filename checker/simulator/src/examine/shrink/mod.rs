@@ -5,6 +5,9 @@
 //! budget.
 
 mod in_place;
+mod inner_lists;
+
+pub(crate) use inner_lists::InnerList;
 
 use super::budget::Budget;
 use super::ddmin::{LONG_LIST, Progress, ddmin, shortest_prefix};
@@ -123,6 +126,8 @@ pub(crate) fn shrink(inquiry: &mut Inquiry<'_>, run: Run, input: Input, goal: Go
             break;
         }
     }
+
+    best = shrinker.shorter_lists(best);
 
     // Removing a call can take away the chance to need fewer faults. With few calls, that comes first.
     if best.operations.len() > FEW_OPERATIONS {

@@ -27,7 +27,7 @@ impl OpenBracket {
 
 /// Sorts the entries of maps and sets in a `Debug` text. In JSON, a set looks like a list, so lists are sorted too.
 /// A text with an unclosed bracket stays as it is.
-pub(super) fn in_order(text: &str, is_json: bool) -> String {
+pub(crate) fn in_order(text: &str, is_json: bool) -> String {
     let mut open: Vec<OpenBracket> = Vec::new();
     let mut entry = String::new();
     let mut at = 0;
