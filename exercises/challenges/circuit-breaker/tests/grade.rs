@@ -8,7 +8,9 @@ use std::time::Duration;
 use circuit_breaker::api::{Outcome, Policy};
 use circuit_breaker::{Breaker, Permit};
 use serde::{Deserialize, Serialize};
-use simulator::{Cases, Random, Time, cases, in_words, ms, row, table};
+use simulator::{
+    Cases, Random, Time, actual_state, cases, expected_state, in_words, ms, row, table,
+};
 
 /// In milliseconds: more than an hour, after which a 32-bit count of microseconds has wrapped to nearly the same value.
 const LONG: u64 = 4_294_968;
@@ -164,10 +166,12 @@ struct Client {
 
 impl Client {
     fn new(policy: Policy) -> Client {
-        table(["time", "breaker", "what happens", "expected", "actual"]);
+        table(["time", "call", "expected", "actual"]);
+        let breaker = Breaker::new(policy);
+        actual_state!(breaker);
         Client {
             policy,
-            breaker: Breaker::new(policy),
+            breaker,
             state: State::Closed(Window::default()),
             changes: 0,
             now: Time::ZERO,
@@ -181,19 +185,19 @@ impl Client {
             Step::Fail(count) => (0..count).for_each(|_| self.call(Outcome::Failed)),
             Step::Begin(count) => {
                 for _ in 0..count {
-                    let begun = self.ask(format_args!("long call"));
+                    let begun = self.ask(format_args!("begins"));
                     self.in_flight.extend(begun);
                 }
             }
             Step::OldestEnds(outcome) => {
                 if let Some((permit, changes)) = self.in_flight.pop_front() {
-                    self.tell("the oldest", outcome);
+                    self.tell("oldest", outcome);
                     self.end(permit, changes, outcome);
                 }
             }
             Step::NewestEnds(outcome) => {
                 if let Some((permit, changes)) = self.in_flight.pop_back() {
-                    self.tell("the newest", outcome);
+                    self.tell("newest", outcome);
                     self.end(permit, changes, outcome);
                 }
             }
@@ -246,7 +250,11 @@ impl Client {
     }
 
     fn call(&mut self, outcome: Outcome) {
-        let begun = self.ask(format_args!("call that {}", ends(outcome)));
+        let verb = match outcome {
+            Outcome::Succeeded => "succeed",
+            Outcome::Failed => "fail",
+        };
+        let begun = self.ask(format_args!("would {verb}"));
         if let Some((permit, changes)) = begun {
             self.end(permit, changes, outcome);
         }
@@ -260,15 +268,15 @@ impl Client {
     /// Adds a row for the end of a long call.
     fn tell(&self, which: &str, outcome: Outcome) {
         row(|| {
-            let (now, state) = (self.now.to_string(), self.in_short());
-            [
-                now,
-                state,
-                format!("{which} {}", ends(outcome)),
-                String::new(),
-                String::new(),
-            ]
+            let what = format!("{which} {}", ends(outcome));
+            [self.now.to_string(), what, String::new(), String::new()]
         });
+    }
+
+    /// Adds both states to the latest row.
+    fn show_states(&self) {
+        expected_state(|| self.in_short());
+        actual_state!(self.breaker);
     }
 
     fn ask(&mut self, what: fmt::Arguments) -> Option<(Permit, u32)> {
@@ -280,7 +288,7 @@ impl Client {
                 succeeded: 0,
             });
         }
-        let (state, in_short) = (self.told(), self.in_short());
+        let state = self.told();
         let through = match &mut self.state {
             State::Closed(_) => true,
             State::Open { .. } => false,
@@ -294,14 +302,10 @@ impl Client {
         row(|| {
             let words = |through| if through { "allowed" } else { "refused" }.to_owned();
             let (expected, actual) = (words(through), words(permit.is_some()));
-            [
-                self.now.to_string(),
-                in_short,
-                what.to_string(),
-                expected,
-                actual,
-            ]
+            [self.now.to_string(), what.to_string(), expected, actual]
         });
+        self.show_states();
+
         let now = self.now;
         match (&permit, through) {
             (Some(_), false) => panic!(
@@ -318,11 +322,16 @@ impl Client {
     }
 
     fn end(&mut self, permit: Permit, changes: u32, outcome: Outcome) {
-        let (now, policy) = (self.now, self.policy);
-        self.breaker.ended(permit, outcome, now);
-        if changes != self.changes {
-            return;
+        self.breaker.ended(permit, outcome, self.now);
+        if changes == self.changes {
+            self.count(outcome);
         }
+        self.show_states();
+    }
+
+    /// Applies a result to the suite's own record.
+    fn count(&mut self, outcome: Outcome) {
+        let (now, policy) = (self.now, self.policy);
         match (&mut self.state, outcome) {
             (State::Closed(ended), _) => {
                 ended.add(now, outcome, policy.window);
@@ -352,9 +361,9 @@ impl Client {
                 let (calls, failed) = ended.count();
                 format!("closed, {failed} of {calls} failed")
             }
-            State::Open { since } => format!("open since {since}"),
-            State::HalfOpen { tried, .. } => {
-                format!("half-open, {tried} of {} probes", self.policy.probes)
+            State::Open { since } => format!("open until {}", *since + self.policy.wait),
+            State::HalfOpen { tried, succeeded } => {
+                format!("half-open, {tried} tried, {succeeded} ok")
             }
         }
     }

@@ -2,13 +2,14 @@
 //! remember its budget in any way.
 
 use std::collections::BTreeMap;
+use std::fmt;
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use retry_backoff::Retrier;
 use retry_backoff::api::{Attempt, Budget, Decision, Effect, Outcome, Policy};
 use serde::{Deserialize, Serialize};
-use simulator::{Random, cases, in_words, ms, row, secs, table};
+use simulator::{Random, actual_state, cases, expected_state, in_words, ms, row, secs, table};
 
 /// A policy that allows as many attempts and retries as any test makes.
 const GENEROUS: Policy = Policy {
@@ -71,6 +72,51 @@ fn told(attempt: Attempt) -> String {
         outcome,
     } = attempt;
     format!("attempt {number} ({effect:?}, {outcome:?})")
+}
+
+/// Starts the table of a retrier's decisions.
+fn decision_table(retrier: &Retrier) {
+    table(["attempt", "expected", "actual"]);
+    actual_state!(*retrier);
+}
+
+/// Adds a row to that table. `expected` says whether the call must be tried again.
+fn decision_row(retrier: &Retrier, attempt: Attempt, expected: bool, actual: Decision) {
+    row(|| {
+        let Attempt {
+            number,
+            effect,
+            outcome,
+        } = attempt;
+        let words = |again| if again { "Retry" } else { "Stop" }.to_owned();
+        let actual = matches!(actual, Decision::Retry(_));
+        [
+            format!("{number}, {effect:?}, {outcome:?}"),
+            words(expected),
+            words(actual),
+        ]
+    });
+    actual_state!(*retrier);
+}
+
+/// Starts the table of the waits that retriers draw.
+fn wait_table() {
+    table(["what happens", "expected waits", "actual waits"]);
+}
+
+/// Adds a row to that table, with the shortest and the longest of these waits.
+fn wait_row(what: fmt::Arguments, failure: &Failure, waits: &[Duration]) {
+    row(|| {
+        let actual = match waits.iter().min().zip(waits.iter().max()) {
+            Some((shortest, longest)) => format!("{} to {}", exact(*shortest), exact(*longest)),
+            None => "none".to_owned(),
+        };
+        [
+            what.to_string(),
+            format!("0 to {}", exact(failure.ceiling())),
+            actual,
+        ]
+    });
 }
 
 /// An attempt that has failed, and the policy of its client.
@@ -212,6 +258,11 @@ fn draw_waits(
                 ..GENEROUS
             })
         });
+        // The first row says which input it was, even if the retrier panics.
+        wait_table();
+        actual_state!(*retrier);
+        row(|| [failure.told(), String::new(), String::new()]);
+
         let wait = |_| match retrier.ended(attempt, &mut random) {
             Decision::Retry(wait) => wait,
             Decision::Stop => panic!(
@@ -219,7 +270,10 @@ fn draw_waits(
                 told(attempt)
             ),
         };
-        check(failure, (0..count).map(wait).collect());
+        let waits = Vec::from_iter((0..count).map(wait));
+        wait_row(format_args!("it fails {count} times"), failure, &waits);
+        actual_state!(*retrier);
+        check(failure, waits);
     }
 }
 
@@ -248,9 +302,12 @@ fn only_safe_and_useful_retries_are_made() {
             };
             let mut retrier = Retrier::new(policy);
             let mut random = Random::from_seed(1);
+            decision_table(&retrier);
             for attempt in attempts {
                 let again = may_help(*attempt) && attempt.number < most;
-                match retrier.ended(*attempt, &mut random) {
+                let decision = retrier.ended(*attempt, &mut random);
+                decision_row(&retrier, *attempt, again, decision);
+                match decision {
                     Decision::Retry(_) => assert!(
                         again,
                         "Expected Stop after {} of at most {most}; got Retry.",
@@ -345,7 +402,13 @@ fn new_retriers_wait_evenly(failure: &Failure) {
         }
     }
 
+    wait_table();
     for (number, waits) in (1..).zip(samples) {
+        wait_row(
+            format_args!("retry {number} of {SAMPLE} new retriers"),
+            failure,
+            &waits,
+        );
         if waits.len() == SAMPLE {
             let context = format!(
                 "{}, as retry {number} of a new retrier whose budget is {RETRIES}",
@@ -639,14 +702,6 @@ struct Client {
 
 impl Client {
     fn new(full: u32, answers_for_one: u32) -> Client {
-        table([
-            "attempt",
-            "effect",
-            "outcome",
-            "retries left",
-            "expected",
-            "actual",
-        ]);
         let budget = Budget {
             full,
             answers_for_one,
@@ -656,8 +711,10 @@ impl Client {
             budget,
             ..GENEROUS
         };
+        let retrier = Retrier::new(policy);
+        decision_table(&retrier);
         Client {
-            retrier: Retrier::new(policy),
+            retrier,
             random: Random::from_seed(4),
             policy,
             saved: full * answers_for_one,
@@ -674,35 +731,29 @@ impl Client {
         let wanted = may_help(attempt) && attempt.number < self.policy.attempts;
         let decision = self.retrier.ended(attempt, &mut self.random);
         let again = matches!(decision, Decision::Retry(_));
-        row(|| {
-            let words = |again| if again { "Retry" } else { "Stop" }.to_owned();
-            let Attempt {
-                number,
-                effect,
-                outcome,
-            } = attempt;
-            let (whole, rest) = (self.saved / answers_for_one, self.saved % answers_for_one);
-            let left = match rest {
-                0 => whole.to_string(),
-                _ => format!("{whole} and {rest}/{answers_for_one}"),
-            };
-            let (expected, actual) = (words(wanted && has), words(again));
-            [
-                number.to_string(),
-                format!("{effect:?}"),
-                format!("{outcome:?}"),
-                left,
-                expected,
-                actual,
-            ]
-        });
+
+        let before = self.saved;
+        if wanted && has {
+            self.saved -= answers_for_one;
+        }
+        if attempt.outcome == Outcome::Answered {
+            self.saved = (self.saved + 1).min(full * answers_for_one);
+        }
+
+        decision_row(&self.retrier, attempt, wanted && has, decision);
+        expected_state(
+            || match (self.saved / answers_for_one, self.saved % answers_for_one) {
+                (whole, 0) => format!("budget {whole}"),
+                (whole, rest) => format!("budget {whole} + {rest}/{answers_for_one}"),
+            },
+        );
         if again != (wanted && has) {
             let why = match wanted {
                 false => format!(" of at most {}", self.policy.attempts),
                 true => format!(
                     ", because the budget holds {} of {full} retries, and {} of {answers_for_one} answers for the next one",
-                    self.saved / answers_for_one,
-                    self.saved % answers_for_one
+                    before / answers_for_one,
+                    before % answers_for_one
                 ),
             };
             let (right, wrong) = match again {
@@ -713,12 +764,6 @@ impl Client {
                 "Expected {right} after {}{why}; got {wrong}.",
                 told(attempt)
             );
-        }
-        if again {
-            self.saved -= answers_for_one;
-        }
-        if attempt.outcome == Outcome::Answered {
-            self.saved = (self.saved + 1).min(full * answers_for_one);
         }
     }
 }
@@ -743,10 +788,14 @@ fn clients_that_fail_together_do_not_retry_together() {
             // How long the server is down, in milliseconds.
             let outage: u64 = 2_500 + outages.iter().sum::<u64>();
             let mut slots: BTreeMap<u64, usize> = BTreeMap::new();
+            let mut retries = Vec::new();
             for client in 0..FLEET {
                 let mut retrier = Retrier::new(policy);
                 let mut random = Random::from_seed(5 + client as u64);
                 let (mut now, mut number) = (Duration::ZERO, 1);
+                let mut times = Vec::new();
+                table(["attempt", "fails at", "actual decision"]);
+                actual_state!(retrier);
                 while now < ms(outage) {
                     assert!(
                         number < 500,
@@ -759,7 +808,10 @@ fn clients_that_fail_together_do_not_retry_together() {
                         effect: Effect::Idempotent,
                         outcome: Outcome::Refused,
                     };
-                    let Decision::Retry(wait) = retrier.ended(attempt, &mut random) else {
+                    let decision = retrier.ended(attempt, &mut random);
+                    row(|| [number.to_string(), in_words(now), format!("{decision:?}")]);
+                    actual_state!(retrier);
+                    let Decision::Retry(wait) = decision else {
                         panic!(
                             "Expected Retry after {}, because attempts and budget are left; got Stop.",
                             told(attempt)
@@ -769,8 +821,17 @@ fn clients_that_fail_together_do_not_retry_together() {
                     number += 1;
                     let slot = u64::try_from(now.as_millis()).unwrap_or(u64::MAX) / SLOT;
                     *slots.entry(slot).or_default() += 1;
+                    times.push(now);
                 }
+                retries.push(times);
             }
+
+            table(["the last retries of each client"]);
+            for times in &retries {
+                let last = times[times.len().saturating_sub(6)..].iter();
+                row(|| [Vec::from_iter(last.map(|time| in_words(*time))).join(", ")]);
+            }
+
             // By now, the waits have grown.
             let later = slots.range(2_000 / SLOT..);
             let busiest = later.max_by_key(|(_, count)| **count);

@@ -3,7 +3,7 @@
 
 use __CRATE__::Received;
 use __CRATE__::api::Number;
-use simulator::cases;
+use simulator::{actual_state, cases, row, table};
 
 /// The right acknowledgment, found in the simplest way: count up while the next message has arrived.
 fn complete_up_to(arrived: &[Number]) -> Number {
@@ -13,10 +13,16 @@ fn complete_up_to(arrived: &[Number]) -> Number {
 /// The acknowledgment must be right after every arrival.
 fn assert_acknowledged(arrived: &[Number]) {
     let mut received = Received::default();
+    // A failure shows this table, with the changes in the `Debug` text of `received`.
+    table(["arrives", "expected", "actual"]);
+    actual_state!(received);
+
     for (index, &number) in arrived.iter().enumerate() {
         received.arrive(number);
         let so_far = &arrived[..=index];
         let (said, expected) = (received.acknowledgment(), complete_up_to(so_far));
+        row(|| [number, expected, said].map(|cell| cell.to_string()));
+        actual_state!(received);
         assert!(
             said == expected,
             "Expected the acknowledgment {expected} after {so_far:?} have arrived; it is {said}."
