@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use simulator::{Random, cases, row, table};
+use simulator::{Random, actual_state, cases, expected_state, row, table};
 use vector_clocks::VectorClock;
 use vector_clocks::api::{Causality, ProcessId};
 
@@ -38,6 +38,22 @@ type EventNumber = usize;
 
 /// All events that a clock must know of at some moment: the truth that clocks are checked against.
 type Past = BTreeSet<EventNumber>;
+
+/// A past in the table: `knows events 1-3, 5`.
+fn knowledge(past: &Past, noun: &str) -> String {
+    let numbers = Vec::from_iter(past.iter().copied());
+    let series = numbers
+        .chunk_by(|one, next| one + 1 == *next)
+        .map(|series| match series {
+            [first, .., last] => format!("{first}-{last}"),
+            _ => series[0].to_string(),
+        });
+    match numbers.as_slice() {
+        [] => "knows nothing".to_owned(),
+        [only] => format!("knows {noun} {only}"),
+        _ => format!("knows {noun}s {}", Vec::from_iter(series).join(", ")),
+    }
+}
 
 /// A clock, with the truth about it.
 #[derive(Clone)]
@@ -156,7 +172,7 @@ struct Message {
 
 impl Execution {
     fn of(steps: &[Step]) -> Execution {
-        table(["event", "what happens", "the clock afterward"]);
+        table(["event", "what happens"]);
         let mut execution = Execution {
             events: vec![Stamped::new_clock()],
             ..Execution::default()
@@ -182,6 +198,9 @@ impl Execution {
             Step::Send { from, to } => {
                 let what = format!("{from:?} sends a message to {to:?}");
                 let (sent, clock) = self.happen(from, what, None, |clock| clock.send(from));
+                // Only changes are shown, and a message may carry an empty clock.
+                actual_state!(format!("message {sent}"), format_args!("unsent"));
+                actual_state!(format!("message {sent}"), clock);
                 self.messages
                     .entry((from, to))
                     .or_default()
@@ -216,13 +235,18 @@ impl Execution {
         let number = self.events.len();
         let last = self.last.get(&process).copied().unwrap_or(0);
         let mut clock = self.events[last].clock.clone();
+        actual_state!(format!("{process:?}"), clock);
+        row(|| [number.to_string(), what.clone()]);
         let result = learner(&mut clock);
-        row(|| [number.to_string(), what.clone(), shown(&clock)]);
+        actual_state!(format!("{process:?}"), clock);
+
         let mut past = self.events[last].past.clone();
         if let Some(sent) = sent {
             past.extend(&self.events[sent].past);
         }
         past.insert(number);
+        expected_state(|| knowledge(&past, "event"));
+
         let causes = [last].into_iter().chain(sent).collect();
         let name = Name::Event(number, what);
         self.events.push(Stamped {
@@ -508,7 +532,7 @@ enum MergeStep {
 fn merged_clocks(steps: &[MergeStep]) -> Vec<Stamped> {
     let mut now: BTreeMap<ProcessId, Stamped> = BTreeMap::new();
     let mut clocks = vec![Stamped::new_clock()];
-    table(["step", "whose clock", "the clock afterward"]);
+    table(["step", "what happens"]);
     for (index, step) in steps.iter().enumerate() {
         let number = index + 1;
         let of = |process| {
@@ -525,13 +549,17 @@ fn merged_clocks(steps: &[MergeStep]) -> Vec<Stamped> {
             }
             MergeStep::Merge { from, into } => (into, of(into).merged_with(&of(from))),
         };
+        actual_state!(format!("{process:?}"), of(process).clock);
         row(|| {
-            [
-                number.to_string(),
-                format!("{process:?}"),
-                shown(&changed.clock),
-            ]
+            let what = match step {
+                MergeStep::Local { at } => format!("{at:?} ticks"),
+                MergeStep::Merge { from, into } => format!("{into:?} merges {from:?}"),
+            };
+            [number.to_string(), what]
         });
+        expected_state(|| knowledge(&changed.past, "step"));
+        actual_state!(format!("{process:?}"), changed.clock);
+
         changed.name = Name::After(number, process);
         now.insert(process, changed.clone());
         clocks.push(changed);

@@ -8,7 +8,7 @@ use std::fmt;
 use load_balancer::Balancer;
 use load_balancer::api::{Health, Outcome, Policy, ServerId};
 use serde::{Deserialize, Serialize};
-use simulator::{Random, cases, row, table};
+use simulator::{Random, actual_state, cases, expected_state, row, table};
 
 /// Most lists of steps are tried with each of these numbers of servers, in this order: the first failure has the fewest.
 const FLEETS: [usize; 5] = [1, 2, 3, 4, 10];
@@ -96,11 +96,7 @@ struct Fleet {
 impl Fleet {
     /// Takes these steps with this many servers, and checks each request.
     fn after(steps: &[Step], servers: usize, policy: Policy, ties: Ties) -> Fleet {
-        table([
-            "request",
-            "outstanding requests at servers that are up",
-            "picked",
-        ]);
+        table(["what happens", "picked"]);
         let server = || Server {
             health: Health::Up,
             outstanding: 0,
@@ -116,6 +112,7 @@ impl Fleet {
             taken: 0,
             closing: false,
         };
+        actual_state!(fleet.balancer);
         for step in steps {
             fleet.take(*step);
             fleet.taken += 1;
@@ -213,17 +210,12 @@ impl Fleet {
         self.requests += 1;
         let picked = self.balancer.pick(&mut self.random);
         row(|| {
-            let up = self
-                .up()
-                .into_iter()
-                .map(|id| format!("{id:?}: {}", self.outstanding(id)));
             let picked = picked.map_or("none".to_owned(), |id| format!("{id:?}"));
-            [
-                self.requests.to_string(),
-                up.collect::<Vec<_>>().join(", "),
-                picked,
-            ]
+            [format!("request {}", self.requests), picked]
         });
+        // A wrong pick leaves the expected state as it was.
+        self.show_states();
+
         match picked {
             Some(picked) => {
                 self.assert_up(picked);
@@ -238,6 +230,7 @@ impl Fleet {
                     Policy::TwoChoices => self.assert_not_the_busiest(picked),
                 }
                 self.servers[picked.0].outstanding += 1;
+                expected_state(|| self.in_short());
             }
             None => assert!(
                 self.up().is_empty(),
@@ -252,7 +245,13 @@ impl Fleet {
         match self.servers.get_mut(id.0) {
             Some(server) if server.outstanding > 0 => {
                 server.outstanding -= 1;
+                let verb = match outcome {
+                    Outcome::Answered => "answers",
+                    Outcome::Failed => "fails one",
+                };
+                row(|| [format!("{id:?} {verb}"), String::new()]);
                 self.balancer.ended(id, outcome);
+                self.show_states();
                 Ended::One
             }
             _ => Ended::None,
@@ -265,8 +264,32 @@ impl Fleet {
             if health == Health::Down {
                 server.passed_over_for.clear();
             }
+            let word = match health {
+                Health::Up => "up",
+                Health::Down => "down",
+            };
+            row(|| [format!("{id:?} is {word}"), String::new()]);
             self.balancer.checked(id, health);
+            self.show_states();
         }
+    }
+
+    /// Adds both states to the latest row.
+    fn show_states(&self) {
+        expected_state(|| self.in_short());
+        actual_state!(self.balancer);
+    }
+
+    /// The outstanding requests of each server, for the table. Of many servers, equal neighbors share an entry.
+    fn in_short(&self) -> String {
+        let load = |id: &ServerId| (self.outstanding(*id), self.servers[id.0].health);
+        let ids = Vec::from_iter((0..self.servers.len()).map(ServerId));
+        let groups = ids.chunk_by(|one, next| ids.len() > 4 && load(one) == load(next));
+        let entries = groups.map(|group| match load(&group[0]) {
+            (outstanding, Health::Up) => format!("{}={outstanding}", range(group)),
+            (outstanding, Health::Down) => format!("{}={outstanding} (down)", range(group)),
+        });
+        Vec::from_iter(entries).join(", ")
     }
 
     /// The servers that are up.
@@ -351,11 +374,16 @@ impl Fleet {
                 .get(picked.0)
                 .is_none_or(|server| server.health == Health::Down)
             {
+                row(|| ["a quick request".to_owned(), format!("{picked:?}")]);
+                self.show_states();
                 self.assert_up(picked);
             }
             self.balancer.ended(picked, Outcome::Answered);
             picks[picked.0] += 1;
         }
+        row(|| [format!("{sample} quick requests"), tally(&picks)]);
+        self.show_states();
+
         let up = self.up();
         let limits: BTreeSet<usize> = up.iter().map(|server| self.outstanding(*server)).collect();
         for limit in limits {
@@ -375,6 +403,24 @@ impl Fleet {
             );
         }
     }
+}
+
+/// Names neighboring servers: `s3`, or `s0-s9`.
+fn range(servers: &[ServerId]) -> String {
+    match servers {
+        [first, .., last] => format!("{first:?}-{last:?}"),
+        _ => format!("{:?}", servers[0]),
+    }
+}
+
+/// Says how often each server was picked. Many servers are summed up in ten groups.
+fn tally(picks: &[usize]) -> String {
+    let ids = Vec::from_iter((0..picks.len()).map(ServerId));
+    let entries = ids.chunks(ids.len().div_ceil(10)).map(|group| {
+        let sum: usize = group.iter().map(|id| picks[id.0]).sum();
+        format!("{}×{sum}", range(group))
+    });
+    Vec::from_iter(entries).join(", ")
 }
 
 /// How many pairs this many servers can form.
