@@ -11,7 +11,7 @@ use std::panic::catch_unwind;
 use hash_ring::Ring;
 use hash_ring::api::{MachineId, hash};
 use serde::{Deserialize, Serialize};
-use simulator::{Random, cases, row, table};
+use simulator::{Random, actual_state, cases, row, table};
 
 /// The machines that can be members. Some names are deliberately prefixes of others, and some share their lowest bits.
 const MACHINES: [u64; 12] = [
@@ -122,24 +122,29 @@ impl Fleet {
     /// Makes the table for a failure, and returns the members in words. Only now is it known which of the many keys matters,
     /// so the steps are taken again.
     fn explain(&self, question: Question) -> String {
-        table(["step", "members", "expected", question.title()]);
+        table(["step", "expected", question.title()]);
         let (mut before, mut after) = (Fleet::new(), Fleet::new());
+        actual_state!(after.ring);
         for step in &self.steps {
             let (changed, how) = match after.take(*step) {
-                Change::Joined(machine) => (machine, "joins"),
-                Change::Left(machine) => (machine, "leaves"),
+                Change::Joined(machine) => (
+                    machine,
+                    format!("joins, capacity {}", after.members[&machine]),
+                ),
+                Change::Left(machine) => (machine, "leaves".to_owned()),
                 Change::Nothing => continue,
             };
             // The last row shows the ring that failed: its answer may depend on what it was asked before.
             let is_last = after.steps.len() == self.steps.len();
+            let shown = if is_last { self } else { &after };
             // Not in the closure of `row`: if the ring panics here, it must do so in every run with these steps.
             let cells = [
-                format!("{} {how}", cell([changed])),
-                cell(after.members.keys().copied()),
+                format!("{changed} {how}"),
                 question.expected(&before, changed, &after),
-                question.answer(if is_last { self } else { &after }),
+                question.answer(shown),
             ];
             row(|| cells);
+            actual_state!(shown.ring);
             before.take(*step);
         }
         self.to_string()
@@ -232,7 +237,7 @@ impl Question<'_> {
     fn title(self) -> &'static str {
         match self {
             Question::Owner(_) | Question::Move(_) => "actual owner",
-            Question::Share(_) => "keys it owns",
+            Question::Share(_) => "actual keys",
             _ => "actual holders",
         }
     }
@@ -257,7 +262,7 @@ impl Question<'_> {
                 was if was == Some(changed) => "a member".to_owned(),
                 was => cell(was),
             },
-            Question::Holders(_, copies) => format!("{} of them", copies.min(after.members.len())),
+            Question::Holders(_, copies) => format!("{} members", copies.min(after.members.len())),
             Question::Prefix(key, 1) => cell(after.ring.owner(key)),
             Question::Prefix(key, copies) => {
                 let fewer = after.members.len().min(copies - 1);
@@ -294,13 +299,9 @@ impl Question<'_> {
     }
 }
 
-/// Machines in a table. Long names are cut short, so that a row fits on a line.
+/// Machines in a table.
 fn cell(machines: impl IntoIterator<Item = MachineId>) -> String {
-    let short = |machine: MachineId| match machine.to_string() {
-        name if name.len() > 4 => format!("{}…", &name[..4]),
-        name => name,
-    };
-    let names: Vec<String> = machines.into_iter().map(short).collect();
+    let names = Vec::from_iter(machines.into_iter().map(|machine| machine.to_string()));
     match names.is_empty() {
         true => "none".to_owned(),
         false => names.join(" "),
