@@ -422,7 +422,7 @@ fn the_compiler_gives_its_advice_about_cargo_after_any_save() {
 
 #[test]
 #[ignore = "needs tmux"]
-fn enter_compiles_and_grades_again() {
+fn a_key_compiles_and_grades_again() {
     let course = course();
     // No cache can know about these files: one changes the build, and one the run.
     let compiler = "#!/bin/sh\nexec rustc \"$@\" $(cat options)\n";
