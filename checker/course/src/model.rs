@@ -9,7 +9,6 @@ use crate::experiments::Experiments;
 use crate::paths::name_in;
 use formats::Family;
 use formats::evidence::FailureKind;
-use story::picture::Titled;
 
 /// The flawed service of an incident, in the folder of its solution.
 pub const GIVEN_FILE: &str = "given.rs";
@@ -275,26 +274,6 @@ impl Scenario {
     pub fn names(&self) -> impl Iterator<Item = &str> {
         let names = std::iter::once(&self.test).chain(&self.formerly);
         names.map(String::as_str)
-    }
-}
-
-impl Titled for Exercise {
-    fn id(&self) -> &str {
-        &self.id
-    }
-
-    fn title(&self) -> &str {
-        &self.title
-    }
-}
-
-impl Titled for Scenario {
-    fn id(&self) -> &str {
-        &self.test
-    }
-
-    fn title(&self) -> &str {
-        &self.title
     }
 }
 

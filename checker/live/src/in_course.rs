@@ -78,7 +78,7 @@ impl Interface for InCourse<'_> {
     fn command(&self, option: &str) -> String {
         let command = format!("cargo checker live {} {option}", self.exercise.id);
         match &self.args.code {
-            Some(file) => format!("{command} --code {}", file.display()),
+            Some(file) => format!("{command} --code {}", runner::shell::argument(file)),
             None => command,
         }
     }

@@ -136,14 +136,15 @@ impl Site<'_> {
         } else {
             format!("{PLAN_VARIABLE}={name} cargo test")
         };
+        let argument = runner::shell::argument(&folder.join(&name));
         let commands = [
             (
                 "Replay it",
-                format!("cargo checker replay {id} --plan {path}"),
+                format!("cargo checker replay {id} --plan {argument}"),
             ),
             (
                 "Play it again",
-                format!("cargo checker play {id} --plan {path}"),
+                format!("cargo checker play {id} --plan {argument}"),
             ),
             (
                 "Run it as a test",

@@ -10,7 +10,7 @@ use crate::{progress, report};
 use course::error::Result;
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
-use runner::grading::{HintTopics, ScenarioResult};
+use runner::grading::{HintTopics, ScenarioResult, scenario_command};
 use story::text::reflow;
 
 const WIDTH: usize = 76;
@@ -105,10 +105,8 @@ pub(crate) fn of_its_scenario(exercise: &Exercise, failure: &ScenarioResult) -> 
 
 fn of_scenario(exercise: &Exercise, scenario: &Scenario) -> String {
     let title = format!("{} · {}", exercise.title, scenario.title);
-    let next = format!(
-        "See what happens:\n  cargo checker replay {} --scenario {}",
-        exercise.id, scenario.test
-    );
+    let replay = scenario_command(exercise, &scenario.test);
+    let next = format!("See what happens:\n  {replay}");
     format!("{}\n\n{}\n{}\n", title.bold(), body(&scenario.hint), next)
 }
 

@@ -19,17 +19,17 @@ use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise, Scenario};
 use course::recordings::plan;
+use runner::grading::outcome::Kind;
 use runner::grading::{
-    self, Build, CostNotes, Event, Graded, Options, Outcome, OwnTest, ScenarioResult, ScenarioRun,
-    Steps, assertions, grader,
+    self, Build, CostNotes, Event, Graded, Options, Outcome, OwnTest, RunSource, ScenarioResult,
+    ScenarioRun, Steps, assertions, grader,
 };
 use runner::interface::with_required_edits;
 use runner::processes::block_on;
-use story::picture::About;
 
 /// Runs one scenario and shows the story of its failure. It runs with the given seed or with a saved plan; if the
-/// scenario has never failed, it runs as with `run`. Without the name of a scenario, runs every saved plan and shows the
-/// failure that `run` would show, followed by the names of the others.
+/// scenario has never failed, it runs as with `run`. Without the name of a scenario, runs the plans of the last grading and
+/// shows the failure that `run` would show, followed by the names of the others that still fail.
 /// With `--debug`, starts a debugger instead of showing the story.
 ///
 /// # Errors
@@ -68,6 +68,8 @@ pub fn replay(
     let bar = Bar::new();
     let show = |event| bar.take_in(&event);
     let mut analysis = Analysis::default();
+    // The results of the plans that only run to see whether they still fail.
+    let mut unshown = Vec::new();
     let build = match (&ungraded, &own_test) {
         (Some(_), _) => runner::debrief::build(course, exercise, None, color.stdout, &show)?,
         (None, Some(test)) => block_on(test.build(&course.root, &[], color.stdout, &show))??,
@@ -90,15 +92,16 @@ pub fn replay(
                 let scenarios = std::slice::from_ref(scenario);
                 let is_deferred =
                     args.plan.is_none() && plan.as_deref().is_some_and(grading::is_unshrunk);
+                options.plan = plan;
                 if is_deferred && !finished.iter().all(ScenarioRun::has_passed) {
+                    unshown.push(check_plan(exercise, &suite, scenario, &options, &show)?);
                     continue;
                 }
 
-                options.plan = plan;
                 if is_deferred {
                     shrink_saved_plan(course, exercise, &suite, scenario, &options, &show)?;
                 }
-                options.trace = wanted.trace(scenario);
+                options.trace = wanted.trace(&scenario.test);
                 let again = grader::run_all(&suite, &exercise.folder, scenarios, &options, &show);
                 for mut run in block_on(again)? {
                     if let Some(file) = args.plan.as_ref().or(options.plan.as_ref())
@@ -106,11 +109,12 @@ pub fn replay(
                     {
                         return Err(problem.into());
                     }
+                    run.result.source = source(args);
                     // Show the story even if its files cannot be written.
                     if own_test.is_some() && args.plan.is_none() {
                         let _ = grading::save(&course.root, exercise, &mut run.result);
                     }
-                    let _ = wanted.draw(course, exercise, scenario, &mut run.result);
+                    let _ = wanted.draw(course, exercise, &mut run.result);
                     finished.push(run);
                 }
             }
@@ -119,7 +123,7 @@ pub fn replay(
                 exercise, &suite, &finished, &options,
             ))?;
             if let Some(story) = &mut assertion {
-                let _ = grading::save(&course.root, exercise, story);
+                let _ = keep_assertion(course, exercise, args, &runs, story);
             }
             let mut results = Vec::from_iter(finished.into_iter().map(|run| run.result));
             if ungraded.is_none() {
@@ -201,9 +205,9 @@ pub fn replay(
     };
     out.write_all(text.as_bytes())?;
     if let (Graded::Ran { results, .. }, Some(shown)) = (&graded, shown) {
-        let scenarios = runs.iter().map(|(scenario, _)| *scenario);
-        let others = scenarios.filter(|it| it.test != shown.test && !has_passed(it, results));
-        let lines = report::other_failures(exercise, &Vec::from_iter(others));
+        let all = results.iter().chain(&unshown);
+        let others = all.filter(|other| other.test != shown.test && has_failed(other));
+        let lines = report::other_failures(&report, &Vec::from_iter(others));
         if !lines.is_empty() {
             writeln!(out, "\n{}", lines.join("\n"))?;
         }
@@ -223,10 +227,57 @@ pub fn replay(
     Ok(grading::exit(&graded))
 }
 
-/// A scenario whose story is deferred has no result, and counts as failed.
-fn has_passed(scenario: &Scenario, results: &[ScenarioResult]) -> bool {
-    let mut results = results.iter();
-    results.any(|result| result.test == scenario.test && result.outcome == Outcome::Passed)
+/// Where the arguments take their runs from.
+fn source(args: &ReplayArgs) -> RunSource {
+    match (&args.plan, args.seed) {
+        (Some(file), _) => RunSource::Plan(file.clone()),
+        (None, Some(seed)) => RunSource::Seed(seed),
+        (None, None) => RunSource::Scenario,
+    }
+}
+
+/// Draws the story of an assertion. Its plan is saved only if a search has found it, because it
+/// would otherwise take the place of the failure that the scenario's name leads to.
+fn keep_assertion(
+    course: &Course,
+    exercise: &Exercise,
+    args: &ReplayArgs,
+    runs: &[(&Scenario, Option<PathBuf>)],
+    story: &mut ScenarioResult,
+) -> std::io::Result<()> {
+    let run = runs
+        .iter()
+        .find(|(scenario, _)| scenario.test == story.test);
+    let plan = run.and_then(|(_, plan)| plan.clone());
+    story.source = plan.map_or_else(|| source(args), RunSource::Plan);
+
+    match story.source {
+        RunSource::Scenario => grading::save(&course.root, exercise, story),
+        _ => grading::draw(&course.root, exercise, story),
+    }
+}
+
+/// A plan that no longer fits its scenario says nothing about the code.
+fn has_failed(result: &ScenarioResult) -> bool {
+    !matches!(
+        result.outcome.kind(),
+        Kind::Passed | Kind::NoVerdict | Kind::CourseFault
+    )
+}
+
+/// Runs the unshrunk plan in `options` only for its outcome: its story would be too long to read.
+fn check_plan(
+    exercise: &Exercise,
+    suite: &Path,
+    scenario: &Scenario,
+    options: &Options,
+    show: &dyn Fn(Event),
+) -> Result<ScenarioResult> {
+    let mut options = options.clone();
+    (options.shrinks, options.trace) = (false, None);
+    let (folder, scenarios) = (&exercise.folder, std::slice::from_ref(scenario));
+    let mut runs = block_on(grader::run_own(suite, folder, scenarios, &options, show))?;
+    Ok(runs.remove(0).result)
 }
 
 /// If the unshrunk plan in `options` still fails, searches its scenario again, which saves a shrunk one.
@@ -238,15 +289,13 @@ fn shrink_saved_plan(
     options: &Options,
     show: &dyn Fn(Event),
 ) -> Result<()> {
-    let (folder, scenarios) = (&exercise.folder, std::slice::from_ref(scenario));
-    let mut options = options.clone();
-    options.trace = None;
-    let replayed = block_on(grader::run_own(suite, folder, scenarios, &options, show))?;
-    if replayed.iter().all(ScenarioRun::has_passed) {
+    if check_plan(exercise, suite, scenario, options, show)?.outcome == Outcome::Passed {
         return Ok(());
     }
 
-    options.plan = None;
+    let mut options = options.clone();
+    (options.plan, options.trace) = (None, None);
+    let scenarios = std::slice::from_ref(scenario);
     let searching = grader::grade_built(&course.root, exercise, suite, scenarios, &options, show);
     block_on(searching).map(drop)
 }
@@ -309,10 +358,10 @@ impl Wanted {
         Ok(Wanted::AnyRun(folder))
     }
 
-    fn trace(&self, scenario: &Scenario) -> Option<PathBuf> {
+    fn trace(&self, test: &str) -> Option<PathBuf> {
         match self {
             Wanted::Failure => None,
-            Wanted::AnyRun(folder) => Some(folder.path().join(&scenario.test)),
+            Wanted::AnyRun(folder) => Some(folder.path().join(test)),
         }
     }
 
@@ -320,25 +369,15 @@ impl Wanted {
         &self,
         course: &Course,
         exercise: &Exercise,
-        scenario: &Scenario,
         result: &mut ScenarioResult,
     ) -> std::io::Result<()> {
-        match (self.trace(scenario), &result.outcome) {
+        match (self.trace(&result.test), &result.outcome) {
             (_, Outcome::Broken(_) | Outcome::Storm(_) | Outcome::Crashed(_)) => {
                 grading::draw(&course.root, exercise, result)
             }
             (Some(file), Outcome::Passed) if file.exists() => {
                 let trace: Trace = serde_json::from_str(&std::fs::read_to_string(file)?)?;
-                let about = About::passing(exercise, scenario);
-                let root = &course.root;
-                result.picture = Some(grading::draw_run(
-                    root,
-                    exercise,
-                    &result.test,
-                    &trace,
-                    &about,
-                )?);
-                Ok(())
+                grading::draw_passing(&course.root, exercise, result, &trace)
             }
             _ => Ok(()),
         }
@@ -379,14 +418,10 @@ fn runs<'e>(
             _ => Ok(vec![(scenario, Some(path))]),
         };
     }
-    let failed = || {
-        let scenarios = exercise.scenarios.iter();
-        scenarios.filter(|scenario| saved(scenario).is_some())
-    };
     let scenarios: Vec<&Scenario> = match (named, args.seed) {
         (Some(named), _) => vec![named],
-        (None, Some(_)) => failed().take(1).collect(),
-        (None, None) => failed().collect(),
+        (None, Some(_)) => last_failed(course, exercise).into_iter().take(1).collect(),
+        (None, None) => last_failed(course, exercise),
     };
     let scenarios = match (scenarios.is_empty(), only(exercise)) {
         (false, _) => scenarios,
@@ -410,6 +445,17 @@ fn runs<'e>(
         is_deferred.then(|| steps.of(&scenario.test))
     });
     Ok(runs)
+}
+
+/// The scenarios that failed when they were last graded, as in the report of `run`. If there are
+/// none, those that failed before.
+fn last_failed<'e>(course: &Course, exercise: &'e Exercise) -> Vec<&'e Scenario> {
+    let plan = |scenario: &Scenario| grading::last_plan(&course.root, exercise, &scenario.test);
+    let scenarios = exercise.scenarios.iter();
+    let (earlier, latest): (Vec<_>, Vec<_>) = scenarios
+        .filter(|scenario| plan(scenario).exists())
+        .partition(|scenario| grading::is_superseded(&plan(scenario)));
+    if latest.is_empty() { earlier } else { latest }
 }
 
 fn only(exercise: &Exercise) -> Option<&Scenario> {

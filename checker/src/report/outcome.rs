@@ -8,9 +8,9 @@ use super::layout::{WIDTH, field, hanging, paragraph, verbatim};
 use super::story::{Detail, Form, Told, analyzed, opening};
 use super::{Next, Report, rule};
 use course::manifest::read_patience;
-use course::model::{Edition, Exercise, Scenario};
+use course::model::Edition;
 use runner::grading::outcome::{Crash, Kind, Outcome};
-use runner::grading::{ScenarioResult, assertions, plan_of};
+use runner::grading::{ScenarioResult, replay_command};
 use runner::stub::stubs_of;
 
 /// The right end of the headline: the kind of outcome, unless it is a broken promise.
@@ -145,7 +145,7 @@ fn commands(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     if report.next == Next::Elsewhere || !has_plan(&result.outcome) {
         return Vec::new();
     }
-    let mut lines = verbatim("Replay", &command_to_replay(report, result));
+    let mut lines = replay_line(report, result);
     if let Some(picture) = &result.picture {
         lines.extend(verbatim(
             "Picture",
@@ -156,15 +156,10 @@ fn commands(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
     lines
 }
 
-/// The command that shows a failure or a broken assertion again.
-pub(super) fn command_to_replay(report: &Report<'_>, result: &ScenarioResult) -> String {
-    let Report { root, exercise, .. } = *report;
-    if assertions::is_story(result) {
-        let plan = exercise.relative(root, &plan_of(root, exercise, result));
-        format!("cargo checker replay {} --plan {plan}", exercise.id)
-    } else {
-        replay_command(exercise, &result.test)
-    }
+/// The line with the command that shows a failure or a broken assertion again.
+pub(super) fn replay_line(report: &Report<'_>, result: &ScenarioResult) -> Vec<String> {
+    let command = replay_command(report.root, report.exercise, result);
+    command.map_or_else(Vec::new, |command| verbatim("Replay", &command))
 }
 
 /// The hint of a failure, or nothing. A panic message already says what is wrong, and hints are not about other outcomes.
@@ -197,19 +192,15 @@ pub(super) fn way_on(report: &Report<'_>, result: &ScenarioResult) -> Vec<String
     lines
 }
 
-/// The command that shows the story of a scenario's failure.
-pub fn replay_command(exercise: &Exercise, test: &str) -> String {
-    format!("cargo checker replay {} --scenario {test}", exercise.id)
-}
-
 /// The scenarios that fail besides the one that `replay` shows, each with its command.
-pub(crate) fn other_failures(exercise: &Exercise, scenarios: &[&Scenario]) -> Vec<String> {
-    let entries = scenarios.iter().flat_map(|scenario| {
-        let mut lines = hanging("✗ ", "  ", &scenario.title, WIDTH);
-        lines.push(format!("    {}", replay_command(exercise, &scenario.test)));
+pub(crate) fn other_failures(report: &Report<'_>, failures: &[&ScenarioResult]) -> Vec<String> {
+    let entries = failures.iter().flat_map(|failure| {
+        let command = replay_command(report.root, report.exercise, failure);
+        let mut lines = hanging("✗ ", "  ", &failure.title, WIDTH);
+        lines.extend(command.map(|command| format!("    {command}")));
         lines
     });
-    let heading = scenarios.first().map(|_| "Also failed:".to_owned());
+    let heading = failures.first().map(|_| "Also failed:".to_owned());
     heading.into_iter().chain(entries).collect()
 }
 

@@ -85,6 +85,7 @@ pub(super) fn results(outcomes: [Outcome; 3]) -> Vec<ScenarioResult> {
             points: *points,
             hint: hint().to_owned(),
             picture: picture(&outcome, test),
+            source: Default::default(),
             outcome,
             effort: Effort {
                 schedules: 1200,

@@ -6,9 +6,9 @@ use formats::cost_note::CostNote;
 use formats::record::{Effort, Explored, Extent, Run};
 
 use super::diagnostics::fitted_to_stdout;
-use super::layout::{WIDTH, field, hanging, paragraph, row, verbatim};
+use super::layout::{WIDTH, field, hanging, paragraph, row};
 use super::observation::Observation;
-use super::outcome::{command_to_replay, has_plan, headline, in_detail, replay_command};
+use super::outcome::{has_plan, headline, in_detail, replay_line};
 use super::story::{Form, Told, opening};
 use super::{CompilerWarnings, Detail, Next, Report, debrief, rule};
 use course::book;
@@ -16,7 +16,7 @@ use runner::grading::Graded;
 use runner::grading::outcome::Kind;
 use runner::grading::outcome::{Outcome, ScenarioResult};
 use runner::grading::{
-    Scan, assertions, by_symptom, earned, is_regression, points, primary_failure,
+    Scan, assertions, by_symptom, earned, is_regression, points, primary_failure, replay_command,
 };
 use runner::interface::CompileErrors;
 use story::text::count;
@@ -95,7 +95,7 @@ pub(super) fn broken_assertion(
                 lines.extend(broken.account(&trace.nodes).lines().flat_map(paragraph));
             }
             lines.extend(rule::lines(report, result));
-            lines.extend(verbatim("Replay", &command_to_replay(report, result)));
+            lines.extend(replay_line(report, result));
             lines
         }
         _ => tell(report, result),
@@ -152,12 +152,7 @@ pub(crate) fn other_scenarios(
             row(&format!("{} {}", kind.mark(), result.title), &right),
             kind,
         ));
-        if has_plan(&result.outcome) && report.next != Next::Watching {
-            lines.push(format!(
-                "    run `{}`",
-                replay_command(report.exercise, &result.test)
-            ));
-        }
+        lines.extend(way_to_story(report, result));
         lines.extend(entry[1..].iter().flat_map(|it| also(it)));
     }
 
@@ -184,12 +179,18 @@ fn later_steps(report: &Report<'_>, deferred: &[&ScenarioResult]) -> Vec<String>
     let entry = format!("{} {more} of later stages", Kind::Broken.mark());
     let mut lines = styled(row(&entry, "failed"), Kind::Broken);
     lines.extend(also(first));
-    if report.next != Next::Watching {
-        let command = replay_command(report.exercise, &first.test);
-        lines.push(format!("    run `{command}`"));
-    }
+    lines.extend(way_to_story(report, first));
     lines.extend(deferred[1..].iter().flat_map(|result| also(result)));
     lines
+}
+
+/// The line with the command for an entry's story. Watch mode has a key for that.
+fn way_to_story(report: &Report<'_>, result: &ScenarioResult) -> Option<String> {
+    if !has_plan(&result.outcome) || report.next == Next::Watching {
+        return None;
+    }
+    let command = replay_command(report.root, report.exercise, result)?;
+    Some(format!("    run `{command}`"))
 }
 
 /// A further scenario of an entry.

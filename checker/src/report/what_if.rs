@@ -1,7 +1,7 @@
 //! What a broken assumption does to the reader's design and to the course's.
 
 use super::layout::{WIDTH, field, markdown, verbatim};
-use super::outcome::replay_command;
+use super::outcome::replay_line;
 use super::story::Told;
 use super::{Brief, Report, in_full, styled};
 use crate::terminal::plain;
@@ -84,10 +84,7 @@ pub fn explanation(report: &Report<'_>, what_if: &WhatIf, result: &ScenarioResul
     lines.extend(markdown("Real life", &what_if.in_practice));
     lines.extend(verbatim("Source", &what_if.source));
     if grading::story(&result.outcome).is_some() {
-        lines.extend(verbatim(
-            "Replay",
-            &replay_command(report.exercise, &what_if.test),
-        ));
+        lines.extend(replay_line(report, result));
     }
     lines
 }

@@ -18,7 +18,7 @@ use crate::terminal::plain;
 use course::book::rules::Rule;
 use course::model::{Course, Exercise, Scenario};
 use runner::grading::outcome::Kind;
-use runner::grading::{self, Graded, Outcome, Scan, ScenarioResult};
+use runner::grading::{self, Graded, Outcome, RunSource, Scan, ScenarioResult};
 use runner::interface::{restore_advice, unmentioned_requests};
 use story::text::{count, fit};
 use story::words::uncolored;
@@ -89,6 +89,7 @@ impl<'c> Verdict<'c> {
 
     /// Takes in a failure while the grading goes on. Returns whether it is the first.
     pub fn fail(&mut self, mut result: ScenarioResult) -> bool {
+        result.source = RunSource::Unsaved;
         if grading::assertions::is_story(&result) {
             self.assertion = Some(result);
             self.inspect();
@@ -205,6 +206,8 @@ impl<'c> Verdict<'c> {
             .is_some_and(|early| has_passed(&early.test));
         self.early.take_if(|_| !is_left);
         if let Some(early) = &mut self.early {
+            // The search has passed, so this came from the saved plan.
+            early.source = RunSource::Scenario;
             // Without its picture, `o` says that there is none.
             let _ = grading::draw(&self.course.root, self.exercise, early);
         }
@@ -228,6 +231,7 @@ impl<'c> Verdict<'c> {
             && result.is_deferred(&inspection.failure.test)
         {
             let mut failure = inspection.failure.clone();
+            failure.source = RunSource::Scenario;
             // The story is valid without its files.
             let _ = grading::save(&self.course.root, self.exercise, &mut failure);
             result.complete(failure);

@@ -50,7 +50,9 @@ fn main() -> Result<(), Box<dyn Error>> {
             title,
             story,
         } = &recorded;
-        let about = About::story(exercise, test, title, story, "Broken");
+        let mut about = About::story(exercise, title, story, "Broken");
+        let replay = format!("cargo checker replay {exercise} --scenario {test}");
+        about.commands.push(("Replay".to_owned(), replay));
         fs::write(folder.join(format!("{name}.html")), page(trace, &about))?;
         if name == "crash" {
             // The recordings have no analysis, so this one is made up.

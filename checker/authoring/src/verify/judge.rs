@@ -477,6 +477,7 @@ mod tests {
             outcome: Outcome::Passed,
             effort: Effort::default(),
             picture: None,
+            source: Default::default(),
         };
         let search = SearchNote {
             parts: 0,

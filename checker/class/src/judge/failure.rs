@@ -160,6 +160,7 @@ mod tests {
             outcome: Outcome::Broken(Box::new(story)),
             effort: Effort::default(),
             picture: None,
+            source: Default::default(),
         };
         crate::sanitize::shown(&describe(&report, &result))
     }

@@ -11,6 +11,7 @@ use formats::trace::Trace;
 
 use super::broken_assertion;
 use super::outcome::{Outcome, ScenarioResult, story};
+use super::replay_command::replay_command;
 use crate::files;
 use course::model::{Exercise, Scenario};
 use story::picture::{self, About};
@@ -51,19 +52,27 @@ pub fn saved_plan(root: &Path, exercise: &str, test: &str) -> PathBuf {
 /// Like [`saved_plan`], but also finds a plan that was saved under a former name of the scenario, or a
 /// newer one of a broken assertion.
 pub fn last_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
+    let of_failure = failure_plan(root, exercise, test);
+    let of_assertion = assertion_plan(root, exercise, test);
+    if modified(&of_assertion) > modified(&of_failure) {
+        of_assertion
+    } else {
+        of_failure
+    }
+}
+
+fn failure_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
     let path = |name| saved_plan(root, &exercise.id, name);
     let names = exercise
         .scenario(test)
         .into_iter()
         .flat_map(Scenario::names);
     let found = names.map(path).find(|plan| plan.exists());
-    let of_failure = found.unwrap_or_else(|| path(test));
-    let of_assertion = saved_plan(root, &exercise.id, &format!("{test}{ASSERTION_SUFFIX}"));
-    if modified(&of_assertion) > modified(&of_failure) {
-        of_assertion
-    } else {
-        of_failure
-    }
+    found.unwrap_or_else(|| path(test))
+}
+
+fn assertion_plan(root: &Path, exercise: &Exercise, test: &str) -> PathBuf {
+    saved_plan(root, &exercise.id, &format!("{test}{ASSERTION_SUFFIX}"))
 }
 
 /// The path of the trace of a scenario's last failure.
@@ -139,6 +148,7 @@ fn save_only_plan(
     let (id, test) = (&exercise.id, &stem(result));
     let plan = saved_plan(root, id, test);
     fs::write(&plan, formats::json::write_plan(&story.plan)?)?;
+    remove(&superseded_marker(&plan))?;
     remove(&saved_trace(root, id, test))?;
     remove(&saved_picture(root, id, test))?;
     Ok(plan)
@@ -152,6 +162,27 @@ pub fn is_unshrunk(plan: &Path) -> bool {
 
 fn unshrunk_marker(plan: &Path) -> PathBuf {
     plan.with_extension("unshrunk")
+}
+
+/// Marks the plans of a scenario that has been graded again as [superseded](is_superseded).
+pub(super) fn supersede(root: &Path, exercise: &Exercise, test: &str) -> io::Result<()> {
+    let plans = [
+        failure_plan(root, exercise, test),
+        assertion_plan(root, exercise, test),
+    ];
+    for plan in plans.iter().filter(|plan| plan.exists()) {
+        fs::write(superseded_marker(plan), "")?;
+    }
+    Ok(())
+}
+
+/// Whether a saved plan is older than the last grading of its scenario, which saved no other.
+pub fn is_superseded(plan: &Path) -> bool {
+    superseded_marker(plan).exists()
+}
+
+fn superseded_marker(plan: &Path) -> PathBuf {
+    plan.with_extension("superseded")
 }
 
 /// Draws the failure and stores the path of the picture in `result`. If there is nothing to draw, removes the picture of an
@@ -197,7 +228,8 @@ pub fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Optio
         _ => "Panic",
     };
     let story = story(&result.outcome)?;
-    let mut about = About::story(&exercise.id, &result.test, &result.title, story, seen);
+    let mut about = About::story(&exercise.id, &result.title, story, seen);
+    about.commands = commands(root, exercise, result);
     about.outcome = result.outcome.kind().words().to_owned();
     if !exercise.kind.has_nodes() {
         about.enough = lead_in(story, false);
@@ -214,16 +246,40 @@ pub fn about(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Optio
                 .iter()
                 .any(formats::debrief::breaks_an_assumption)
         {
-            about.commands.insert(1, ("Take over".to_owned(), command));
+            let before_hint = about.commands.len() - 1;
+            about
+                .commands
+                .insert(before_hint, ("Take over".to_owned(), command));
         }
     }
     Some(about)
+}
+
+fn commands(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Vec<(String, String)> {
+    let replay = replay_command(root, exercise, result).map(|it| ("Replay".to_owned(), it));
+    let hint = format!("cargo checker hint {}", exercise.id);
+    Vec::from_iter(replay.into_iter().chain([("Stuck?".to_owned(), hint)]))
 }
 
 /// Whether the file has the plan of this story. A replay can draw other runs than the last failure.
 fn is_saved(file: &Path, story: &Story) -> bool {
     course::recordings::plan::read(file, "")
         .is_ok_and(|plan| plan.for_file() == story.plan.for_file())
+}
+
+/// Draws the `trace` of a run that has passed, and stores the path of the picture in `result`.
+pub fn draw_passing(
+    root: &Path,
+    exercise: &Exercise,
+    result: &mut ScenarioResult,
+    trace: &Trace,
+) -> io::Result<()> {
+    let about = About {
+        commands: commands(root, exercise, result),
+        ..About::passing(&exercise.id, &result.title)
+    };
+    result.picture = Some(draw_run(root, exercise, &result.test, trace, &about)?);
+    Ok(())
 }
 
 /// Draws a run of a scenario and returns the path of the picture.

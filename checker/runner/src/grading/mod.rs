@@ -29,6 +29,7 @@ mod own_test;
 mod part_results;
 mod prints;
 mod ranking;
+mod replay_command;
 mod reuse;
 mod sample;
 mod scan;
@@ -51,8 +52,8 @@ use course::model::{Exercise, Scenario};
 use crate::processes::block_on;
 
 pub use artifact::{
-    about, artifact_folder, draw, draw_analyzed, draw_run, is_unshrunk, last_plan, plan_of, save,
-    saved_picture, saved_plan, saved_trace, slug,
+    about, artifact_folder, draw, draw_analyzed, draw_passing, draw_run, is_superseded,
+    is_unshrunk, last_plan, plan_of, save, saved_picture, saved_plan, saved_trace, slug,
 };
 pub use build::{
     Build, Optimizer, UNOPTIMIZED_SIMULATOR, compiler_warnings, wrap_compiler_if_asked,
@@ -67,6 +68,7 @@ pub use options::{Options, SWITCH_VARIABLE};
 pub use outcome::{Outcome, ScenarioResult, story};
 pub use own_test::OwnTest;
 pub use ranking::{failures, primary_failure, rank_failures, story_size};
+pub use replay_command::{RunSource, replay_command, scenario_command};
 pub use reuse::forget_results;
 pub use sample::sample;
 pub use scan::Scan;

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 use course::model::Scenario;
 use formats::record::{Difference, Effort, Invocation, Place, Story};
 
+use super::replay_command::RunSource;
+
 /// The result of one scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScenarioResult {
@@ -22,6 +24,8 @@ pub struct ScenarioResult {
     pub effort: Effort,
     /// The picture of its failure, an HTML file, if one was drawn.
     pub picture: Option<PathBuf>,
+    /// Where `replay` finds its run.
+    pub source: RunSource,
 }
 
 impl ScenarioResult {
@@ -34,6 +38,7 @@ impl ScenarioResult {
             outcome,
             effort,
             picture: None,
+            source: RunSource::Scenario,
         }
     }
 }

@@ -148,6 +148,7 @@ pub(super) mod tests {
             outcome: Outcome::Broken(serde_json::from_value(story).unwrap()),
             effort: Default::default(),
             picture: None,
+            source: Default::default(),
         }
     }
 

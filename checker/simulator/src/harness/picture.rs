@@ -15,9 +15,8 @@ pub(super) fn page(package: &str, verdict: &Verdict, command: &str) -> Option<St
         Verdict::Storm(_) => "Storm",
         _ => "Panic",
     };
-    let test = &story.plan.scenario;
-    let title = test.replace('_', " ");
-    let mut about = ::story::picture::About::story(package, test, &title, story, seen);
+    let title = story.plan.scenario.replace('_', " ");
+    let mut about = ::story::picture::About::story(package, &title, story, seen);
     about.commands = vec![("Replay".to_owned(), command.to_owned())];
     Some(::story::picture::page(story.trace.as_ref()?, &about))
 }

@@ -1,6 +1,7 @@
 //! `run --scenario`: runs one scenario, or one of the reader's own tests. It changes no progress.
 
 use std::io::Write;
+use std::path::Path;
 use std::slice;
 
 use super::options;
@@ -11,8 +12,8 @@ use crate::report::{self, Bar, Next, Report};
 use crate::{progress, shared_crates};
 use course::error::{Error, Result};
 use course::exit::Exit;
-use course::model::Course;
-use runner::grading::{self, Build, Graded, OwnTest, grader};
+use course::model::{Course, Exercise};
+use runner::grading::{self, Build, Graded, OwnTest, RunSource, grader};
 use runner::interface::with_required_edits;
 use runner::processes::block_on;
 
@@ -48,7 +49,7 @@ pub fn run_scenario(
         Some(test) => block_on(test.build(root, &[], options.color, &show))??,
         None => grading::build(root, &exercise.id, options.color, &show)?,
     };
-    let graded = match build {
+    let mut graded = match build {
         Build::Ready { suite } => {
             let scenarios = slice::from_ref(scenario);
             block_on(grader::grade_built(
@@ -63,6 +64,9 @@ pub fn run_scenario(
     drop(bar);
     if let Some(test) = &own_test {
         test.expect_verdict(&graded)?;
+        if args.fresh || args.seeds.is_some() {
+            refer_to_plans(root, exercise, &mut graded);
+        }
     }
 
     let report = Report::new(course, exercise, &graded, Next::Done);
@@ -73,4 +77,18 @@ pub fn run_scenario(
     };
     out.write_all(text.as_bytes())?;
     Ok(grading::exit(&graded))
+}
+
+/// By its name, `replay` searches a reader's test again, and only with the usual seeds.
+fn refer_to_plans(root: &Path, exercise: &Exercise, graded: &mut Graded) {
+    let Graded::Ran { results, .. } = graded else {
+        return;
+    };
+    for result in results {
+        result.source = RunSource::Plan(grading::plan_of(root, exercise, result));
+        if result.picture.is_some() {
+            // The story is valid without its picture.
+            let _ = grading::draw(root, exercise, result);
+        }
+    }
 }

@@ -7,7 +7,7 @@ use runner::grading::{Outcome, ScenarioResult, Steps, assertions, by_symptom};
 use story::text::count;
 
 use super::layout::{WIDTH, field, verbatim};
-use super::outcome::{command_to_replay, details, has_plan, way_on};
+use super::outcome::{details, has_plan, replay_line, way_on};
 use super::story::{Form, Told};
 use super::text::{edit_or_not, heading, score};
 use super::{Detail, Report};
@@ -56,7 +56,7 @@ pub(super) fn failure(report: &Report<'_>, result: &ScenarioResult) -> Vec<Strin
 
     let mut advice = Vec::new();
     if has_plan(&result.outcome) {
-        advice.extend(verbatim("Replay", &command_to_replay(report, result)));
+        advice.extend(replay_line(report, result));
     }
     advice.extend(way_on(report, result));
 

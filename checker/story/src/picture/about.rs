@@ -1,7 +1,5 @@
 //! The text above the picture on a page.
 
-use std::ops::Deref;
-
 use formats::record::Story;
 use formats::trace::Trace;
 
@@ -23,31 +21,13 @@ pub struct About {
     pub enough: String,
     /// The faults and operations that are enough.
     pub items: Vec<String>,
-    /// Commands to run next, with their labels.
+    /// Commands to run next, with their labels. Only the caller knows what repeats the run.
     pub commands: Vec<(String, String)>,
-}
-
-/// An exercise or a scenario, as a page names it.
-pub trait Titled {
-    /// Its name on the command line.
-    fn id(&self) -> &str;
-    /// Its title.
-    fn title(&self) -> &str;
-}
-
-impl<P: Deref<Target: Titled>> Titled for P {
-    fn id(&self) -> &str {
-        (**self).id()
-    }
-
-    fn title(&self) -> &str {
-        (**self).title()
-    }
 }
 
 impl About {
     /// The text for a story; `seen` is the label of its failure: `Broken`, `Panic` or `Storm`.
-    pub fn story(exercise: &str, test: &str, title: &str, story: &Story, seen: &str) -> About {
+    pub fn story(exercise: &str, title: &str, story: &Story, seen: &str) -> About {
         let mut told = Vec::new();
         let mut tell = |label: &str, text: &str| told.push((label.to_owned(), text.to_owned()));
         let assertion = story.trace.as_ref().and_then(Trace::broken_assertion);
@@ -74,30 +54,18 @@ impl About {
                 .chain(&Operations::of(story).items)
                 .cloned()
                 .collect(),
-            commands: commands(exercise, test),
+            commands: Vec::new(),
         }
     }
 
     /// The text for a run that broke no promise.
-    pub fn passing(exercise: &impl Titled, scenario: &impl Titled) -> About {
+    pub fn passing(exercise: &str, title: &str) -> About {
         About {
-            exercise: exercise.id().to_owned(),
-            title: scenario.title().to_owned(),
+            exercise: exercise.to_owned(),
+            title: title.to_owned(),
             outcome: "passes".to_owned(),
             told: vec![("Kept".to_owned(), "this run breaks no promise".to_owned())],
-            commands: commands(exercise.id(), scenario.id()),
             ..About::default()
         }
     }
-}
-
-fn commands(exercise: &str, test: &str) -> Vec<(String, String)> {
-    let command = |label: &str, text: String| (label.to_owned(), text);
-    vec![
-        command(
-            "Replay",
-            format!("cargo checker replay {exercise} --scenario {test}"),
-        ),
-        command("Stuck?", format!("cargo checker hint {exercise}")),
-    ]
 }

@@ -29,7 +29,7 @@ mod svg;
 #[cfg(test)]
 mod tests;
 
-pub use about::{About, Titled};
+pub use about::About;
 #[doc(hidden)]
 pub use debugger::is_drawn;
 pub use excerpt::{Excerpt, ExcerptError};

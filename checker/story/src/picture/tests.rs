@@ -427,7 +427,7 @@ fn silence_takes_no_more_room_than_a_row() {
 /// The texts of the rows of a picture.
 fn said(name: &str) -> String {
     let (trace, story) = recording(name);
-    let about = About::story("exercise", "scenario", name, &story, "Broken");
+    let about = About::story("exercise", name, &story, "Broken");
     let html = page(&trace, &about);
     let list = html
         .split("<ol>")
@@ -743,10 +743,11 @@ fn figures_on_one_page_share_no_id() {
 #[test]
 fn a_page_needs_nothing_from_elsewhere() {
     let (trace, story) = recording("crash");
-    let about = About::story("exercise", "scenario", "title", &story, "Broken");
+    let mut about = About::story("exercise", "title", &story, "Broken");
+    about.commands = vec![("Replay".to_owned(), "replay --plan <a>".to_owned())];
     let html = page(&trace, &about);
     assert!(html.contains(&marked(&story.broken)) && html.contains(&story.faults[0]));
-    assert!(html.contains("cargo checker replay exercise --scenario scenario"));
+    assert!(html.contains("replay --plan &lt;a&gt;"));
     // Only a click on "Take over" makes this request, to watch mode on the same machine.
     let html = html.replacen("fetch(`${await address(\"watch\")}", "", 1);
     let network = ["http://", "https://", "@import", "src=", "fetch("];
@@ -854,10 +855,7 @@ fn only_a_page_about_the_readers_nodes_has_a_suspect() {
 fn the_headline_is_what_the_check_observed() {
     let (trace, mut story) = recording("crash");
     story.broken = "n1 lost `x`:\n  Put(x)".to_owned();
-    let page = page(
-        &trace,
-        &About::story("id", "test", "title", &story, "Broken"),
-    );
+    let page = page(&trace, &About::story("id", "title", &story, "Broken"));
     for part in [
         "<h1>n1 lost <code>x</code>:</h1>",
         ">  Put(x)</dd>",

@@ -253,7 +253,7 @@ fn save(job: Job, story: &Story, seen: &str) -> std::io::Result<Vec<String>> {
     if let Some(trace) = &story.trace {
         let about = About {
             commands: vec![("Replay".to_owned(), job.interface.command("--replay"))],
-            ..About::story(job.name, SCENARIO, "a storm on a real network", story, seen)
+            ..About::story(job.name, "a storm on a real network", story, seen)
         };
         fs::write(&picture, page(trace, &about))?;
         lines.extend(verbatim("Picture", &job.relative(&picture)));
