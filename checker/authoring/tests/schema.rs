@@ -133,7 +133,7 @@ fn samples() -> [Sample; 3] {
                 + "\n[costs]\nworkload = \"Adds.\"\ntarget = \"Be fast.\"\ncolumn = \"ms\"\nat-most = 2\n[costs.designs]\nsolution = \"Slow.\"\n"
                 + "\n[[what-if]]\ntest = \"what_if_x\"\ntitle = \"If?\"\nquestion = \"Q\"\nanswer = \"A\"\nin-practice = \"P\"\nsource = \"S\"\n"
                 + "\n[milestone]\nproject = \"counter\"\nrequests = [\"Ask\"]\n"
-                + "\n[[failure]]\nfaults = [\"loss\"]\npromises = [\"it counts\"]\nkinds = [\"wrong-answer\"]\nhint = \"Why?\"\n",
+                + "\n[[failure]]\nhistory = [\"restart\"]\nfaults = [\"loss\"]\npromises = [\"it counts\"]\nkinds = [\"wrong-answer\"]\nhint = \"Why?\"\n",
             accepts: |source| exercise::parse(source).is_ok(),
             bound: &["stage"],
             free: &["designs"],

@@ -155,8 +155,31 @@ pub struct FailureHint {
     pub kinds: Vec<FailureKind>,
     /// The faults of which a story must have one; empty if it needs none.
     pub faults: Vec<Family>,
+    /// The facts that must all hold in a story.
+    pub history: Vec<HistoryFact>,
     /// The hint.
     pub hint: String,
+}
+
+/// Something that can be true of a failing run, whatever the design of its nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum HistoryFact {
+    /// The run has only one call.
+    SingleCall,
+    /// The blamed call made its node do nothing at all.
+    IgnoredCall,
+    /// The blamed call got its response before its node heard from any other.
+    LocalAnswer,
+    /// The check cites an earlier call with the blamed call's request, and another response.
+    ChangedAnswer,
+    /// The check cites two answered calls that overlap, with other requests than the blamed one.
+    ConcurrentCalls,
+    /// A node restarted, and not only after the blamed call got its response.
+    Restart,
+    /// A crash lost a write that was not synced.
+    LostWrite,
+    /// A node received a message again: as a duplicate, or as a retry that changed the node.
+    RepeatedMessage,
 }
 
 impl FailureHint {
@@ -169,6 +192,11 @@ impl FailureHint {
     /// Whether it is for a story with these faults.
     pub fn matches_faults(&self, seen: &BTreeSet<Family>) -> bool {
         self.faults.is_empty() || self.faults.iter().any(|fault| seen.contains(fault))
+    }
+
+    /// Whether it is for a story in which these facts hold.
+    pub fn matches_history(&self, facts: &BTreeSet<HistoryFact>) -> bool {
+        self.history.iter().all(|fact| facts.contains(fact))
     }
 }
 

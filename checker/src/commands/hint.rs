@@ -89,20 +89,6 @@ pub fn of_failure(failure: &ScenarioResult) -> String {
     }
 }
 
-/// The hint of a failure's scenario, if the failure got another. It may be about a different mistake.
-pub(crate) fn of_its_scenario(exercise: &Exercise, failure: &ScenarioResult) -> String {
-    let scenario = exercise
-        .scenario(&failure.test)
-        .filter(|it| !["", it.hint.trim()].contains(&report::hint(failure)));
-    scenario.map_or_else(String::new, |it| {
-        format!(
-            "{}\n\n{}\n",
-            format!("Common mistakes in \"{}\"", it.title).bold(),
-            body(&it.hint)
-        )
-    })
-}
-
 fn of_scenario(exercise: &Exercise, scenario: &Scenario) -> String {
     let title = format!("{} · {}", exercise.title, scenario.title);
     let replay = scenario_command(exercise, &scenario.test);

@@ -26,7 +26,6 @@ pub use continue_exercise::{continue_exercise, offer};
 pub use debrief::debrief;
 pub use doctor::doctor;
 pub use experiments::experiment;
-pub(crate) use hint::of_its_scenario;
 pub use hint::{hint, of_failure, open_hint};
 pub use hunt::hunt;
 pub use list::list;

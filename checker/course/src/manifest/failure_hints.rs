@@ -1,4 +1,5 @@
-//! The tables `[[failure]]` of `exercise.toml`: hints by the broken promise, the kind of failure and the faults.
+//! The tables `[[failure]]` of `exercise.toml`: hints by the broken promise, the kind of failure,
+//! the faults and the shape of the history.
 
 use formats::Family;
 use formats::evidence::FailureKind;
@@ -6,7 +7,7 @@ use formats::evidence::FailureKind;
 use super::form::{Form, Value, optional, required};
 use super::table::Table;
 use crate::diagnostics::problem::{Code, Problem, did_you_mean};
-use crate::model::FailureHint;
+use crate::model::{FailureHint, HistoryFact};
 
 const KINDS: [(&str, FailureKind); 4] = [
     ("wrong-answer", FailureKind::WrongAnswer),
@@ -23,6 +24,17 @@ const FAULTS: [(&str, Family); 7] = [
     ("crash", Family::Crash),
     ("pause", Family::Pause),
     ("clock", Family::Clock),
+];
+
+const FACTS: [(&str, HistoryFact); 8] = [
+    ("single-call", HistoryFact::SingleCall),
+    ("ignored-call", HistoryFact::IgnoredCall),
+    ("local-answer", HistoryFact::LocalAnswer),
+    ("changed-answer", HistoryFact::ChangedAnswer),
+    ("concurrent-calls", HistoryFact::ConcurrentCalls),
+    ("restart", HistoryFact::Restart),
+    ("lost-write", HistoryFact::LostWrite),
+    ("repeated-message", HistoryFact::RepeatedMessage),
 ];
 
 pub(super) static FAILURE: Form = Form {
@@ -43,6 +55,12 @@ pub(super) static FAILURE: Form = Form {
             "The faults of which the story must have at least one: `loss`, `duplication`, `delay`, `partition`, `crash`, \
              `pause` or `clock`. Default: it needs none.",
         ),
+        optional(
+            "history",
+            Value::Texts,
+            "The facts that must all hold in the story: `single-call`, `ignored-call`, `local-answer`, `changed-answer`, \
+             `concurrent-calls`, `restart`, `lost-write` or `repeated-message`. Default: none.",
+        ),
         required(
             "hint",
             Value::Text,
@@ -55,6 +73,7 @@ pub(super) fn read(table: &Table) -> Option<FailureHint> {
     Some(FailureHint {
         kinds: named(table, "kinds", "kind of failure", &KINDS),
         faults: named(table, "faults", "fault", &FAULTS),
+        history: named(table, "history", "fact", &FACTS),
         promises: table
             .optional_texts("promises")
             .into_iter()

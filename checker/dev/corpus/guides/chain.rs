@@ -96,3 +96,24 @@ fn every_check_has_a_stage_that_makes_its_claims() {
 fn milestone_1() {
     check("quorums", 1..=1);
 }
+
+/// Part of what [`check`] does, but quick enough to run after a change to the hints.
+#[test]
+#[ignore = "slow: grades the planned failures of every stage"]
+fn planned_failures_get_their_hints() {
+    let [quorums, leader] = PATHS.map(|[program, ..]| milestones(program.path));
+    // The paths share their first milestone.
+    let later = quorums.iter().zip(&leader).skip(1);
+    let later = later.flat_map(|(quorums, leader)| quorums.iter().chain(leader));
+
+    let mut problems = Vec::new();
+    for stage in quorums[0].iter().chain(later) {
+        let found = stage.grade_failures();
+        let line = format!("{}, {}: {found:?}", stage.page, stage.name);
+        println!("{line}");
+        if !found.is_empty() {
+            problems.push(line);
+        }
+    }
+    assert!(problems.is_empty(), "{problems:#?}");
+}

@@ -10,13 +10,17 @@
 //! | `Passes:` | scenarios that pass, or `all` |
 //! | `Fails:` | scenarios that fail; the report shows the first of them |
 //! | `Shows:` | words in that report; the line can repeat |
+//! | `Hint:` | the first words of a failure's hint, or `none` for a panic; one line per failure |
 //! | `Depends-on-seeds:` | those of these scenarios whose result the check calls only probable |
+//!
+//! A hint must fit the cause that the page explains, or be general.
 //!
 //! Named scenarios must have the same result with a second set of seeds. The last patch of a path
 //! must produce the path's program exactly, so a change to an early stage can require new patches
 //! for the later ones: apply them in order with `patch`, and recreate them with `diff -u`.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use checker::report::{self, Next, Report};
 use course::model::{Edition, Scenario};
@@ -78,6 +82,9 @@ impl Stage {
         if describes_failure == self.named("Fails").is_empty() {
             problems.push("`Fails:` and `Shows:` belong together".to_owned());
         }
+        if values(&self.header, "Hint").count() != self.named("Fails").len() {
+            problems.push("each scenario in `Fails:` needs a line `Hint:`".to_owned());
+        }
         if check.contains(" points") && !self.passes_all() {
             problems.push("the check mentions points, which depend on the seeds".to_owned());
         }
@@ -91,33 +98,60 @@ impl Stage {
         }
 
         with_suite(self.exercise, &self.code, |suite, mut options| {
-            let run = |scenarios: &[Scenario], options: Options| {
-                let folder = tempfile::tempdir().unwrap();
-                let (course, exercise) = (folder.path(), self.exercise);
-                let grading = grade_built(course, exercise, suite, scenarios, &options, &|_| {});
-                match block_on(grading).unwrap() {
-                    Graded::Ran { results, .. } => results,
-                    other => panic!("{}: {other:?}", self.name),
-                }
-            };
-
-            let results = run(
-                &self.deciding_scenarios(),
-                options.clone().checking_assertions(),
-            );
+            let results = self.run(suite, &self.deciding_scenarios(), &options);
             let mut problems = self.check_outcomes(&results);
             problems.extend(self.check_report(&results));
+            problems.extend(self.check_hints(&results));
 
             options.secret = Some(OTHER_SEEDS.to_owned());
             options.shrinks = false;
             let uncertain = self.named("Depends-on-seeds");
             let mut named = Vec::from_iter(self.all_named().into_iter().cloned());
             named.retain(|scenario| uncertain.iter().all(|other| other.test != scenario.test));
-            for problem in self.check_outcomes(&run(&named, options)) {
+            for problem in self.check_outcomes(&self.run(suite, &named, &options)) {
                 problems.push(format!("with other seeds, {problem}"));
             }
             problems
         })
+    }
+
+    /// Grades only the scenarios that fail. Returns the claims about their hints that do not hold.
+    pub fn grade_failures(&self) -> Vec<String> {
+        let failing = Vec::from_iter(self.named("Fails").into_iter().cloned());
+        if failing.is_empty() {
+            return Vec::new();
+        }
+
+        with_suite(self.exercise, &self.code, |suite, options| {
+            self.check_hints(&self.run(suite, &failing, &options))
+        })
+    }
+
+    fn run(&self, suite: &Path, scenarios: &[Scenario], options: &Options) -> Vec<ScenarioResult> {
+        let folder = tempfile::tempdir().unwrap();
+        let (course, exercise) = (folder.path(), self.exercise);
+        let grading = grade_built(course, exercise, suite, scenarios, options, &|_| {});
+        match block_on(grading).unwrap() {
+            Graded::Ran { results, .. } => results,
+            other => panic!("{}: {other:?}", self.name),
+        }
+    }
+
+    fn check_hints(&self, results: &[ScenarioResult]) -> Vec<String> {
+        let mut problems = Vec::new();
+        let planned = self.named("Fails").into_iter();
+        for (Scenario { test, .. }, words) in planned.zip(values(&self.header, "Hint")) {
+            let result = results.iter().find(|result| result.test == *test).unwrap();
+            let hint = report::hint(result);
+            let is_expected = match words {
+                "none" => hint.is_empty() && result.outcome != Outcome::Passed,
+                _ => hint.starts_with(words),
+            };
+            if !is_expected {
+                problems.push(format!("{test} gets the hint `{hint}`, not `{words}`"));
+            }
+        }
+        problems
     }
 
     /// The named scenarios, and all whose failure the report could show instead of the described

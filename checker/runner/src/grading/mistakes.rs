@@ -14,8 +14,8 @@ use formats::{Chart, Family, Time};
 use serde::{Deserialize, Serialize};
 
 use super::outcome::{Outcome, ScenarioResult, story};
-use super::{HintTopics, Scan};
-use course::model::{Exercise, Kind};
+use super::{HintTopics, Scan, history_shape};
+use course::model::{Exercise, FailureHint, Kind};
 use story::timeline::Signs;
 
 /// The name of the file in the exercise's folder; `cargo checker wrong record` writes it.
@@ -248,8 +248,8 @@ impl Mistake {
     }
 }
 
-/// Gives each failure a hint: that of the known mistake that clearly fails like it, or else that of its promise and kind, or else
-/// that of its scenario. With a real clock, it gets none: the warning about that says more.
+/// Gives each failure a hint: that of the known mistake that clearly fails like it, or else the first of the manifest that fits, or
+/// else that of its scenario. With a real clock, it gets none: the warning about that says more.
 pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResult]) {
     let known = LazyCell::new(|| read(exercise));
     let by_promise = &exercise.failure_hints;
@@ -260,17 +260,7 @@ pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResul
         let name = signs.hint(exercise, &known, &result.test);
         let is_recognized = name.is_some() && name == signs.hint_by_likeness(&known, &result.test);
         let general = match &result.outcome {
-            Outcome::Broken(story) if !is_recognized => {
-                let kind = story
-                    .trace
-                    .as_ref()
-                    .and_then(Trace::evidence)
-                    .map(|it| it.kind);
-                by_promise
-                    .iter()
-                    .find(|it| it.matches(&story.promise, kind) && it.matches_faults(&signs.faults))
-                    .map(|it| &*it.hint)
-            }
+            Outcome::Broken(story) if !is_recognized => failure_hint(by_promise, story),
             Outcome::Storm(_) if !is_recognized && !by_promise.is_empty() => Some(STORM),
             _ => None,
         };
@@ -281,6 +271,23 @@ pub fn give_hints(exercise: &Exercise, scan: &Scan, results: &mut [ScenarioResul
             .unwrap_or_default()
             .to_owned();
     }
+}
+
+/// The first of these hints that is for this story.
+fn failure_hint<'h>(hints: &'h [FailureHint], story: &Story) -> Option<&'h str> {
+    let trace = story.trace.as_ref();
+    let kind = trace
+        .and_then(Trace::evidence)
+        .map(|evidence| evidence.kind);
+    let faults = faults(story);
+    let facts = trace.map(history_shape::facts).unwrap_or_default();
+
+    let fitting = hints.iter().find(|hint| {
+        hint.matches(&story.promise, kind)
+            && hint.matches_faults(&faults)
+            && hint.matches_history(&facts)
+    });
+    fitting.map(|hint| hint.hint.as_str())
 }
 
 /// Roughly how high each series is in the period that the promise is about. A full queue and an empty one have different causes.
@@ -532,7 +539,8 @@ mod tests {
         let manifest =
             include_str!("../../../tests/fixtures/course/exercises/basics/doubling/exercise.toml");
         let tables = "[[failure]]\nfaults = ['crash']\nhint = 'Synced?'\n\
-            [[failure]]\nkinds = ['missed-deadline']\nfaults = ['crash', 'duplication']\nhint = 'Late?'\n\
+            [[failure]]\nhistory = ['repeated-message', 'restart']\nhint = 'Forgotten?'\n\
+            [[failure]]\nkinds = ['missed-deadline']\nfaults = ['crash', 'duplication']\nhistory = ['repeated-message']\nhint = 'Late?'\n\
             [[failure]]\npromises = ['safe']\nhint = 'Safe?'";
         let source = course::diagnostics::source::Source::new(
             "exercise.toml",

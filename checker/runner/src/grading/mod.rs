@@ -21,6 +21,7 @@ mod exercise;
 mod extended_search;
 mod graded;
 mod hint_topics;
+mod history_shape;
 mod launch;
 pub mod mistakes;
 mod options;

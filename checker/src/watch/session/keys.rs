@@ -157,10 +157,7 @@ impl Session<'_> {
     }
 
     fn show_hint(&mut self) -> Result<Step> {
-        let own = self
-            .verdict
-            .failure()
-            .map(|it| commands::of_failure(it) + &commands::of_its_scenario(self.exercise, it));
+        let own = self.verdict.failure().map(commands::of_failure);
         let next = commands::open_hint(self.course, self.exercise, NEXT_HINT)?;
         self.show(View::Aside(own.unwrap_or_default() + &next))
     }
