@@ -36,6 +36,10 @@ fn nodes() -> Specification<Miner> {
         .max_events_per_second(20_000)
         .long_calls_in_stories()
         .before_sending(requests::replace_reused_id)
+        .shrink_inside(|request| match request {
+            Request::Publish(block) => Some(&mut block.transfers),
+            _ => None,
+        })
         .assuming(|sim| requests::are_within_limits(sim.calls().map(|(_, request, _)| request)))
         .deadline(Deadline::new("requests are answered immediately", ms(0)).despite_faults())
         .eventually(SPREAD_WITHIN, read_until_all_agree)
