@@ -3,6 +3,7 @@
 
 mod causes;
 mod decisive_steps;
+mod functions;
 mod small_stories;
 #[path = "../../dev/corpus/verdict/mod.rs"]
 #[expect(dead_code, reason = "these tests replay, and do not grade")]
