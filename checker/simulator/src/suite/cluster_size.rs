@@ -73,14 +73,7 @@ pub(super) fn resized<'s>(
     }
 
     let mut settings = usual.clone();
-    let added = (sizes.usual..count).map(|index| NodeId::new(index).to_string());
-    settings.names = usual
-        .names
-        .iter()
-        .take(count)
-        .cloned()
-        .chain(added)
-        .collect();
+    settings.names = resized_names(&usual.names, count).into();
     // The author has set the limit with no more than `most` nodes in mind.
     settings.limits.rate *= count.div_ceil(sizes.most) as u64;
 
@@ -88,8 +81,54 @@ pub(super) fn resized<'s>(
     (Cow::Owned(settings), is_drawn.then(|| size_fault(count)))
 }
 
+/// Added nodes continue the series of the last name, so that `worker-6` follows `worker-5`.
+fn resized_names(usual: &[String], count: usize) -> Vec<String> {
+    let mut names = usual.to_vec();
+    names.truncate(count);
+    for index in names.len()..count {
+        let next = names.last().and_then(|last| successor(last));
+        let unused = next.filter(|name| !names.contains(name));
+        names.push(unused.unwrap_or_else(|| NodeId::new(index).to_string()));
+    }
+    names
+}
+
+/// Returns the next name after one that ends in a number or a single letter, as `w2` and `stub-b` do.
+fn successor(name: &str) -> Option<String> {
+    let stem = name.trim_end_matches(|last: char| last.is_ascii_digit());
+    if let Ok(number) = name[stem.len()..].parse::<u32>() {
+        return Some(format!("{stem}{}", number.checked_add(1)?));
+    }
+
+    let (stem, letter) = name.rsplit_once('-')?;
+    let letter: char = letter.parse().ok().filter(char::is_ascii_lowercase)?;
+    let next = (letter..='z').nth(1)?;
+    Some(format!("{stem}-{next}"))
+}
+
 fn size_fault(size: usize) -> Fault {
     Fault::ClusterSize {
         last: NodeId::new(size - 1),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn added_nodes_continue_the_names_before_them() {
+        for (usual, expected) in [
+            ("n0 n1", "n0 n1 n2 n3"),
+            ("boss worker-8", "boss worker-8 worker-9 worker-10"),
+            ("server stub-a", "server stub-a stub-b stub-c"),
+            ("server stub-y", "server stub-y stub-z n3"),
+            ("lock key-store", "lock key-store n2 n3"),
+            ("w2 w1", "w2 w1 n2 n3"),
+            ("a b c d e", "a b c d"),
+        ] {
+            let usual = Vec::from_iter(usual.split(' ').map(str::to_owned));
+            assert_eq!(resized_names(&usual, 4).join(" "), expected);
+        }
     }
 }

@@ -100,8 +100,9 @@ impl<N: Node> Specification<N> {
         self
     }
 
-    /// Lets some standard runs have more nodes: mostly one or two more, and a few times this many. The added nodes are named
-    /// by their numbers, as in `n4`. Checks must work for every size in between.
+    /// Lets some standard runs have more nodes: mostly one or two more, and a few times this many. Checks must work for every
+    /// size in between. The added nodes continue the series of the last name: `w3` follows `w2`, and `stub-c` follows
+    /// `stub-b`. After any other name, they are named by their numbers, as in `n4`.
     ///
     /// # Panics
     /// If the number is above 64.
