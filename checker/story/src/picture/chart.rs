@@ -4,9 +4,10 @@
 use std::fmt::Write;
 use std::ops::Range;
 
-use formats::chart::{Series, judgment, moment, short};
+use formats::chart::{Series, judgment, short};
 use formats::{Chart, Time};
 
+use super::layout::exact_time;
 use crate::escape::html;
 
 /// The most steps on the axis. A phone shows every other label.
@@ -104,6 +105,14 @@ fn outline(chart: &Chart, series: &Series) -> String {
     path + "V100"
 }
 
+/// Zero needs no unit.
+fn moment(at: Time) -> String {
+    match at {
+        Time::ZERO => "0".to_owned(),
+        _ => exact_time(at),
+    }
+}
+
 fn axis(chart: &Chart) -> String {
     let ticks = chart.ticks(TICKS).into_iter().map(|tick| {
         // The last label must not leave the figure.
@@ -127,7 +136,7 @@ fn summary(chart: &Chart, is_broken: bool) -> String {
         format!(
             "From {} to {}, on average: {means}.",
             moment(during.start),
-            during.end
+            moment(during.end)
         )
     };
     let mut text = format!("A chart over time. {}", means(&(Time::ZERO..chart.end)));

@@ -4,7 +4,7 @@ use formats::Time;
 use formats::trace::{EventKind, Fate, Trace};
 
 use super::label::{cut, message_label, node_name, one_line};
-use super::layout::{disk_words, milliseconds};
+use super::layout::{disk_words, exact_time, milliseconds};
 use super::moments::{Moment, MomentKind, edge};
 
 /// The longest quotation, in columns.
@@ -20,7 +20,10 @@ pub fn sentence(trace: &Trace, moment: &Moment) -> String {
     let clause = main_clause(trace, moment);
     match (moment.what, moment.what.message(trace)) {
         (MomentKind::Event(_), Some(message)) => {
-            format!("{clause} sent at {}", trace.messages[message].sent)
+            format!(
+                "{clause} sent at {}",
+                exact_time(trace.messages[message].sent)
+            )
         }
         _ => clause,
     }
@@ -95,7 +98,7 @@ fn event(trace: &Trace, index: usize) -> String {
             match (message.copy_of, message.delayed) {
                 (Some(_), _) => format!("{node} receives {said} from {from} again,"),
                 (None, Some(late)) => {
-                    let late = Time::from_micros(late);
+                    let late = exact_time(Time::from_micros(late));
                     format!("{node} receives {said} from {from}, {late} late:")
                 }
                 (None, None) => format!("{node} receives {said} from {from},"),

@@ -133,16 +133,11 @@ fn step(text: &str) -> Result<Step<'_>, Mistake<'_>> {
 
 fn window(written: &str) -> Result<Window<'_>, Mistake<'_>> {
     let read = || {
-        let (numbers, micros) = match written.strip_suffix("ms") {
-            Some(numbers) => (numbers, 1e3),
-            None => (written.strip_suffix('s')?, 1e6),
-        };
-        let time = |number: &str| {
-            let number: f64 = number.trim().parse().ok()?;
-            (number >= 0.0).then(|| Time::from_micros((number * micros).round() as u64))
-        };
-        let (from, until) = numbers.split_once("..").unwrap_or((numbers, numbers));
-        let (from, until) = (time(from)?, time(until)?);
+        let (from, until) = written.split_once("..").unwrap_or((written, written));
+        // In `20..45 ms`, both ends have the same unit.
+        let unit = &until[until.trim_end_matches(char::is_alphabetic).len()..];
+        let from = time(from).or_else(|| time(&format!("{from}{unit}")))?;
+        let until = time(until)?;
         (from <= until).then_some(Window {
             written,
             from,
@@ -151,4 +146,19 @@ fn window(written: &str) -> Result<Window<'_>, Mistake<'_>> {
     };
     let help = "write a time such as `3.9 ms` or `61 s`, or a period such as `20..45 ms`";
     read().ok_or_else(|| Mistake::new(written, "this is not a time or a period", help))
+}
+
+/// Reads a time as the axis writes it: `3.9 ms`, or `1 h 2 s`.
+fn time(written: &str) -> Option<Time> {
+    const UNITS: [(&str, f64); 4] = [("ms", 1e3), ("s", 1e6), ("min", 60e6), ("h", 3_600e6)];
+
+    let last_part = |(unit, micros)| Some((written.trim().strip_suffix(unit)?.trim_end(), micros));
+    let (numbers, micros) = UNITS.into_iter().find_map(last_part)?;
+    let (larger, number) = match numbers.rsplit_once(' ') {
+        Some((larger, number)) => (time(larger)?.as_micros(), number),
+        None => (0, numbers),
+    };
+    let number: f64 = number.parse().ok().filter(|number| *number >= 0.0)?;
+    let total = larger.checked_add((number * micros).round() as u64)?;
+    Some(Time::from_micros(total))
 }

@@ -2,12 +2,12 @@
 
 use formats::Time;
 
-use super::super::label::{columns, cut};
+use super::super::label::columns;
 use super::super::moments::Moments;
 use super::super::style::LabelStyle;
 use super::columns::AXIS;
 use super::labels::{Anchor, Label};
-use super::phrases::short_duration;
+use super::times::{fitted, short_duration};
 
 /// The distance from one row to the next, in pixels, unless a label wraps.
 pub const ROW: f64 = 36.0;
@@ -69,7 +69,7 @@ pub(super) fn axis(moments: &Moments, padding: &[(f64, f64)]) -> Axis {
             ));
         }
         y += above;
-        let time = cut(&milliseconds(moment.at), columns(AXIS - 20.0));
+        let time = fitted(moment.at, columns(AXIS - 20.0));
         if time != written {
             labels.push(label(y, time.clone(), LabelStyle::Time));
             written = time;
@@ -82,19 +82,5 @@ pub(super) fn axis(moments: &Moments, padding: &[(f64, f64)]) -> Axis {
         rows,
         labels,
         silences,
-    }
-}
-
-/// A time on the axis. It has at most ten characters for times below ten hours.
-pub fn milliseconds(at: Time) -> String {
-    let micros = at.as_micros();
-    if micros >= 10_000_000 {
-        format!(
-            "{}.{:02} s",
-            micros / 1_000_000,
-            micros % 1_000_000 / 10_000
-        )
-    } else {
-        format!("{}.{} ms", micros / 1_000, micros % 1_000 / 100)
     }
 }

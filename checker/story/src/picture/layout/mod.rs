@@ -18,6 +18,7 @@ mod phrases;
 mod places;
 mod rows;
 mod spans;
+mod times;
 
 use formats::trace::Trace;
 
@@ -30,12 +31,13 @@ use phrases::Phrase;
 use places::Places;
 
 pub use arrows::{Arrow, Kind, Tip};
-pub use axis::{ROW, milliseconds};
+pub use axis::ROW;
 pub use columns::active;
 pub use labels::{Anchor, LABEL, Label};
 pub use phrases::{disk_words, phrase};
 pub use rows::Row;
 pub use spans::{Answered, Wall};
+pub use times::{exact_time, milliseconds};
 
 /// The layout of a picture.
 #[derive(Clone, Debug, PartialEq)]

@@ -5,6 +5,7 @@ use formats::trace::{EventKind, Fate, Trace};
 use super::super::label::message_label;
 use super::super::moments::{MomentKind, edge};
 use super::super::style::LabelStyle;
+use super::times::short_duration;
 
 /// The words of a label.
 pub struct Phrase {
@@ -120,19 +121,5 @@ fn headline(text: &str) -> String {
     match first.strip_suffix(':') {
         Some(sentence) => format!("{sentence}."),
         None => first.to_owned(),
-    }
-}
-
-/// A duration in a short form.
-pub(super) fn short_duration(micros: u128) -> String {
-    let tenths = |unit: u128, name: &str| match micros % unit / (unit / 10) {
-        0 => format!("{} {name}", micros / unit),
-        rest => format!("{}.{rest} {name}", micros / unit),
-    };
-    match micros {
-        0..10_000 => tenths(1_000, "ms"),
-        10_000..1_000_000 => format!("{} ms", micros / 1_000),
-        1_000_000..100_000_000 => tenths(1_000_000, "s"),
-        _ => format!("{} s", micros / 1_000_000),
     }
 }
