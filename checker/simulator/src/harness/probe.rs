@@ -124,8 +124,36 @@ pub(crate) fn answer_if_asked(experiment: &dyn Experiment) -> bool {
     std::panic::set_hook(Box::new(move |panic| {
         let place = crate::basics::panics::place(panic);
         let failure = crate::examine::classify_payload(place, panic.payload(), false, &suite);
-        reply(ended(Some(failure)).to_string());
+        let proof = proof(&failure);
+        let mut answer = ended(Some(failure));
+        if let Some(calls) = proof {
+            answer["failure"]["proof"] = calls;
+        }
+        reply(answer.to_string());
     }));
     reply(answer(experiment, &String::from_utf8_lossy(&question)));
     true
+}
+
+/// The calls that prove an answer wrong, if the check has named them. A board with positions reports the failure as soon as
+/// these have happened, and only the book has such boards.
+#[cfg(target_family = "wasm")]
+fn proof(failure: &Failure) -> Option<Value> {
+    use crate::basics::blame::{Blame, BlamedCall};
+    use crate::evidence::FailureKind;
+
+    let blame = Blame::take(Some(&failure.text))?;
+    if blame.kind != FailureKind::WrongAnswer {
+        return None;
+    }
+
+    let describe = |call: &BlamedCall| match call {
+        BlamedCall::Recorded(call) => Some(json!({
+            "node": call.node,
+            "called": call.called,
+            "isAnswered": call.response.is_some(),
+        })),
+        BlamedCall::AnsweredAt(..) | BlamedCall::LastPeek(_) => None,
+    };
+    blame.calls.iter().map(describe).collect()
 }

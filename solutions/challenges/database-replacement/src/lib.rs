@@ -57,6 +57,7 @@ use placement::replicas;
 use proposer::Proposer;
 use rebuild::Rebuild;
 use register::{Command, Outcome, Register};
+use start::Start;
 use steps::Transaction;
 
 const RETRY_AFTER: Duration = ms(100);
@@ -66,8 +67,8 @@ const RETRY_AFTER: Duration = ms(100);
 pub struct CallId {
     /// The index of the called node.
     node: usize,
-    /// How often that node had started.
-    start: u64,
+    /// Rises with each start of that node, even on a new machine.
+    start: Start,
     /// Counts the node's calls since that start.
     number: u64,
 }
@@ -81,8 +82,8 @@ pub struct Ballot {
     counter: u64,
     /// The index of the proposing node.
     node: usize,
-    /// How often that node had started. A crash resets its counter.
-    start: u64,
+    /// Rises with each start of that node. A crash resets its counter.
+    start: Start,
 }
 
 /// A key's value. A deleted key keeps its version, or an older copy would bring back its value.
@@ -136,14 +137,14 @@ pub enum Message {
     Received { key: String, version: Version },
 
     /// Asks a node to abandon its rounds, which may have counted the sender's lost machine.
-    Fence { start: u64 },
+    Fence { start: Start },
     /// Responds to `Fence`.
-    Fenced { start: u64 },
+    Fenced { start: Start },
     /// Asks a replica for its next keys, or its first ones.
-    List { start: u64, after: Option<String> },
+    List { start: Start, after: Option<String> },
     /// Responds to `List`.
     Listed {
-        start: u64,
+        start: Start,
         after: Option<String>,
         page: Vec<String>,
         /// The page's keys that may need no refresh. A peer that runs older code leaves this out.
@@ -173,7 +174,7 @@ struct Operation {
 /// One node. A crash erases these fields, and leaves only the disk.
 #[derive(Debug, Default)]
 pub struct Database {
-    starts: u64,
+    starts: Start,
     calls: u64,
     operations: BTreeMap<CallId, Operation>,
     coordinator: Coordinator,
@@ -192,7 +193,7 @@ impl Node for Database {
         // Messages from before a crash can still arrive, so ids and ballots must never repeat. Nor
         // may they fall below those of a lost machine.
         let first = u64::from(ctx.incarnation()) << 32;
-        self.starts = ctx.disk().read("starts").unwrap_or(first) + 1;
+        self.starts = Start(ctx.disk().read("starts").unwrap_or(first) + 1);
         ctx.disk().write("starts", &self.starts);
         ctx.disk().sync();
 
@@ -429,6 +430,8 @@ impl Operation {
 mod rebuild;
 
 mod listing;
+
+mod start;
 
 #[path = "../../database-transactions/src/coordinator.rs"]
 mod coordinator;

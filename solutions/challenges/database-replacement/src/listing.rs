@@ -7,7 +7,7 @@ use simulator::{Context, Disk, NodeId};
 
 use super::placement::replicas;
 use super::register::Register;
-use super::{Ballot, Database, Message, acceptor, copies};
+use super::{Ballot, Database, Message, Start, acceptor, copies};
 
 /// About how much one page may read from the disk, and put on a link.
 const BYTES_PER_PAGE: usize = 128 * 1024;
@@ -27,7 +27,7 @@ pub struct Settled {
 pub fn answer(
     ctx: &mut Context<Database>,
     replacement: NodeId,
-    start: u64,
+    start: Start,
     after: Option<String>,
 ) -> Message {
     let (mut page, mut settled) = (Vec::new(), BTreeMap::new());

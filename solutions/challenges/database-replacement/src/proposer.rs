@@ -11,7 +11,7 @@ use simulator::{Context, NodeId, ms, secs};
 use super::api::RequestId;
 use super::placement::{majority, replicas};
 use super::register::{Command, Outcome, Register};
-use super::{Ballot, Database, Entry, Message, RETRY_AFTER, Timer};
+use super::{Ballot, Database, Entry, Message, RETRY_AFTER, Start, Timer};
 
 const MIN_BACKOFF_MS: u64 = 40;
 /// Leaves time for several rounds, even on slow links.
@@ -61,7 +61,7 @@ struct Proposal {
 
 #[derive(Debug, Default)]
 pub struct Proposer {
-    starts: u64,
+    starts: Start,
     /// At least the counter of every ballot that this node has used, or lost to, since it
     /// started.
     counter: u64,
@@ -69,7 +69,7 @@ pub struct Proposer {
 }
 
 impl Proposer {
-    pub fn new(starts: u64) -> Proposer {
+    pub fn new(starts: Start) -> Proposer {
         Proposer {
             starts,
             ..Proposer::default()

@@ -17,7 +17,7 @@ use super::coordinator::Commands;
 use super::listing::Settled;
 use super::placement::replicas;
 use super::register::Command;
-use super::{Database, Entry, Message, Timer, acceptor, copies};
+use super::{Database, Entry, Message, Start, Timer, acceptor, copies};
 
 const FIRST_TIMEOUT: Duration = ms(500);
 const LONGEST_TIMEOUT: Duration = secs(4);
@@ -45,7 +45,7 @@ enum Stage {
 pub struct Rebuild {
     stage: Stage,
     /// Replies repeat this, to tell them from those to an earlier start or an earlier machine.
-    start: u64,
+    start: Start,
     timeout: Duration,
     /// The keys that may need a refresh, until it begins. Each has the reports of the replicas at
     /// which it is settled.
@@ -54,7 +54,7 @@ pub struct Rebuild {
 
 impl Rebuild {
     /// A crash starts the rebuild over, so only its end is saved.
-    pub fn start(&mut self, ctx: &mut Context<Database>, start: u64) {
+    pub fn start(&mut self, ctx: &mut Context<Database>, start: Start) {
         self.start = start;
         self.timeout = FIRST_TIMEOUT;
         if ctx.incarnation() > 0 && ctx.disk().read("rebuilt") != Some(true) {

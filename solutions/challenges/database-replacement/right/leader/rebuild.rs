@@ -11,14 +11,14 @@ use std::collections::BTreeMap;
 use simulator::{Context, NodeId};
 
 use super::raft::{Raft, Role, Rpc};
-use super::{Command, Database, Message, RETRY_AFTER, Timer};
+use super::{Command, Database, Message, RETRY_AFTER, Start, Timer};
 
 #[derive(Debug, Default)]
 pub enum Rebuild {
     /// Ignores Raft until all peers have reported their terms. `start` rules out responses to an
     /// earlier start or machine.
     Asking {
-        start: u64,
+        start: Start,
         terms: BTreeMap<NodeId, u64>,
     },
     /// Follows without voting, until it has a committed entry of at least this term.
@@ -30,7 +30,7 @@ pub enum Rebuild {
 impl Rebuild {
     /// Begins a rebuild, unless this is an original machine or has finished one. A crash during a
     /// rebuild starts it over, with the entries that are on the disk.
-    pub fn start(&mut self, ctx: &mut Context<Database>, raft: &Raft, start: u64) {
+    pub fn start(&mut self, ctx: &mut Context<Database>, raft: &Raft, start: Start) {
         if ctx.incarnation() > 0 && ctx.disk().read("rebuilt") != Some(true) {
             let terms = BTreeMap::new();
             *self = Rebuild::Asking { start, terms };
@@ -71,7 +71,7 @@ impl Rebuild {
         ctx: &mut Context<Database>,
         raft: &mut Raft,
         peer: NodeId,
-        asked_in: u64,
+        asked_in: Start,
         term: u64,
     ) {
         let Rebuild::Asking { start, terms } = self else {
