@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
+import "../../../story/src/picture/changes.js";
+import { unsigned } from "./scrolling.js";
 
 const { CHROMIUM, PICTURES, SCREENSHOTS } = process.env;
 const WIDTHS = [1280, 400];
@@ -200,6 +202,51 @@ test("what changed is marked, what was not synced is said to be, and open calls 
   assert.equal(await page.locator(".fl-is-open").count(), 0);
   await close();
 });
+
+test("a state's changes are whole values, wherever its lines break", () => {
+  const SIGNS = { same: ["", ""], new: ["«", "»"], gone: ["‹", "›"] };
+  const shown = (before, now) => globalThis.stateChanges(before, now).map(([kind, text]) => SIGNS[kind].join(text)).join("");
+  const spread = (text) => text.replace(/([([{]) ?|, | ?([)\]}])/g, (_, open, close) => (open ? `${open}\n  ` : close ? `,\n${close}` : ",\n  "));
+  const bare = (text) => text.replace(/[\s,]/g, "");
+
+  for (const [before, expected] of [
+    ["Stub(Stub { calls: 2, waiting: Some((Call, 2, Add(1))) })", "Stub(Stub { calls: 2, waiting: «None» })"],
+    ["Stub { calls: 1, waiting: None }", "Stub { calls: «2», waiting: «Some((Call, 2))» }"],
+    ["Log { entries: [1, 2, 3] }", "Log { entries: [‹1, ›2, 3, «4»] }"],
+    ["Log { entries: [A(1), B(2)] }", "Log { entries: [A(1)‹, B(2)›] }"],
+    ["Log { entries: [A(1), B(2)] }", "Log { entries: [‹A(1), B(2)›] }"],
+    ["Map { a: Some(1), b: 2 }", "Map { ‹a: Some(1), ›«c: Some(1)», b: 2 }"],
+    ["Node { role: Leader { next: [1] }, term: 1 }", "Node { role: «Follower», term: «2» }"],
+    ["Node { last: Put(1), at: 1.5ms }", "Node { last: «Get(1)», at: «2.5ms» }"],
+    ["term 1 leader n0", "term «2» leader «n1»"],
+    ["Same { all: [1, 2] }", "Same { all: [1, 2] }"],
+  ]) {
+    const now = expected.replace(/‹.*?›|[«»]/g, "");
+    assert.equal(shown(before, now), expected);
+    for (const texts of [[spread(before), now], [before, spread(now)], [spread(before), spread(now)]])
+      assert.equal(bare(shown(...texts)), bare(expected), texts.join(" to "));
+  }
+
+  assert.equal(shown('["a, b"]', '["a,b"]'), '[«"a,b"»]');
+  const odd = ["", "a } b", "{ [ }", '"open', "x: [1, 2, …", ",", "[".repeat(10_000)];
+  for (const before of odd) for (const now of odd) assert.equal(shown(before, now).replace(/‹.*?›|[«»]/g, ""), now);
+});
+
+for (const width of [1920, 1280, 390])
+  test(`at ${width} pixels, the header hides nothing, and every box that scrolls says so`, async () => {
+    for (const name of ["loss", "crash-and-restart", "storm", "seven-nodes"]) {
+      const { page, close } = await opened(name, { viewport: { width, height: 800 } });
+      const hidden = await page.locator("header :is(h1, dd), footer code").evaluateAll((parts) => {
+        const isCutOff = (part) => getComputedStyle(part).overflowY !== "visible";
+        return parts.filter(isCutOff).map(({ textContent }) => textContent);
+      });
+      assert.deepEqual(hidden, [], name);
+      assert.deepEqual(await page.evaluate(unsigned), [], name);
+      await page.locator(".fl-stage").press("Home");
+      assert.deepEqual(await page.evaluate(unsigned), [], name);
+      await close();
+    }
+  });
 
 const LAPTOP = { viewport: { width: 1366, height: 768 } };
 const SELECTED = ".fl-callbacks tr[aria-current]";

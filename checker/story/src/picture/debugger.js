@@ -28,6 +28,8 @@
 document.addEventListener("DOMContentLoaded", () => {
   "use strict";
 
+  const SIGN = 16; // pixels at the bottom of the table, where it says that it scrolls
+
   if (!document.querySelector(".fl-live .fl-steps")) return;
   /** @param {string} selector */
   const find = (selector) => /** @type {HTMLElement} */ (document.querySelector(selector));
@@ -85,7 +87,7 @@ document.addEventListener("DOMContentLoaded", () => {
     }
     line.ariaCurrent = "step";
     // `scrollIntoView` would also scroll the page, away from the diagram.
-    const top = line.offsetTop - body.offsetTop, bottom = line.offsetTop + line.offsetHeight - table.clientHeight;
+    const top = line.offsetTop - body.offsetTop, bottom = line.offsetTop + line.offsetHeight + SIGN - table.clientHeight;
     table.scrollTop = Math.min(top, Math.max(table.scrollTop, bottom));
   }
 

@@ -37,7 +37,7 @@ pub use figure::{Caption, anchor, figure, question};
 pub use page::{analyzed_page, page, page_without_suspect};
 
 /// The script that moves the cursor in every figure on a page. Plain JavaScript without dependencies.
-pub const PLAYER_JS: &str = include_str!("player.js");
+pub const PLAYER_JS: &str = concat!(include_str!("changes.js"), include_str!("player.js"));
 
 /// The style sheet of figures, for print and for light and dark themes: it follows the reader's system or the book's theme.
 pub const PLAYER_CSS: &str = include_str!("player.css");

@@ -15,6 +15,9 @@ use crate::observation::Observed;
 /// The maximum width of the diagram beside the states of the nodes, on a screen that is 1280 pixels wide.
 const ROOM: f64 = 806.0;
 
+/// A long text in the header shows this many lines at each end.
+const END_LINES: usize = 5;
+
 const PAGE_CSS: &str = include_str!("page.css");
 const DEBUGGER_JS: &str = include_str!("debugger.js");
 
@@ -88,7 +91,7 @@ fn document(
             "<dt>{}</dt><dd class=\"fl-{}\">{}</dd>",
             html(label),
             class(label),
-            marked(&html(told))
+            folded(told)
         );
     }
     text.push_str("</dl>\n</header>\n");
@@ -132,6 +135,20 @@ fn document(
     text
 }
 
+/// A text as HTML. The middle of a long one is folded, so that the diagram stays near, and the conclusion in view.
+fn folded(text: &str) -> String {
+    let lines = Vec::from_iter(text.lines());
+    let hidden = lines.len().saturating_sub(2 * END_LINES);
+    if hidden < 2 {
+        return marked(&html(text));
+    }
+
+    let (first, rest) = lines.split_at(END_LINES);
+    let (middle, last) = rest.split_at(hidden);
+    let [first, middle, last] = [first, middle, last].map(|part| marked(&html(&part.join("\n"))));
+    format!("{first}<details><summary>{hidden} more lines</summary>{middle}</details>{last}")
+}
+
 /// A label as a CSS class name.
 fn class(label: &str) -> String {
     label
@@ -139,4 +156,19 @@ fn class(label: &str) -> String {
         .filter(char::is_ascii_alphabetic)
         .collect::<String>()
         .to_ascii_lowercase()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_middle_of_a_long_text_is_folded() {
+        let lines = |count: u32| Vec::from_iter((1..=count).map(|n| n.to_string())).join("\n");
+        assert_eq!(folded(&lines(11)), html(&lines(11)));
+        assert_eq!(
+            folded(&lines(12)).replace("&#10;", "\n"),
+            "1\n2\n3\n4\n5<details><summary>2 more lines</summary>6\n7</details>8\n9\n10\n11\n12"
+        );
+    }
 }

@@ -14,48 +14,11 @@
     return element;
   }
 
-  // Treats `NodeId(1),` as one word, and each string too.
-  const words = (text) => text.match(/[\p{L}\p{N}_]+\([^()\s]*\),?|"(?:[^"\\\n]|\\.)*"|[\p{L}\p{N}_]+|\s+|[^\p{L}\p{N}_\s]/gu) || [];
-
-  // The parts of `now`, each marked as the same or new, and the parts of `before` that were removed without a replacement.
-  function changes(before, now) {
-    const a = words(before), b = words(now);
-    let start = 0, end = 0;
-    while (start < a.length && start < b.length && a[start] === b[start]) start++;
-    while (end < a.length - start && end < b.length - start && a[a.length - 1 - end] === b[b.length - 1 - end]) end++;
-    const x = a.slice(start, a.length - end), y = b.slice(start, b.length - end);
-    const parts = [["same", b.slice(0, start).join("")]];
-    if (x.length * y.length > 400000) {
-      parts.push(["new", y.join("")]);
-    } else {
-      const longest = Array.from({ length: x.length + 1 }, () => new Uint16Array(y.length + 1));
-      for (let i = x.length - 1; i >= 0; i--)
-        for (let j = y.length - 1; j >= 0; j--)
-          longest[i][j] = x[i] === y[j] ? longest[i + 1][j + 1] + 1 : Math.max(longest[i + 1][j], longest[i][j + 1]);
-      let i = 0, j = 0;
-      while (i < x.length || j < y.length) {
-        if (i < x.length && j < y.length && x[i] === y[j]) {
-          parts.push(["same", y[j]]);
-          i++, j++;
-        } else if (j < y.length && (i === x.length || longest[i][j + 1] >= longest[i + 1][j])) parts.push(["new", y[j++]]);
-        else parts.push(["gone", x[i++]]);
-      }
-    }
-    parts.push(["same", end ? b.slice(b.length - end).join("") : ""]);
-    const joined = [];
-    for (const [kind, text] of parts) {
-      const last = joined[joined.length - 1];
-      if (last && (last[0] === kind || (kind === "same" && last[0] === "new" && !text.trim() && text.length < 2))) last[1] += text;
-      else if (text) joined.push([kind, text]);
-    }
-    return joined.filter(([kind], k) => kind !== "gone" || ![joined[k - 1], joined[k + 1]].some((near) => near && near[0] === "new"));
-  }
-
   function marked(before, now) {
     if (before === null || before === now) return [now];
-    return changes(before, now).flatMap(([kind, text]) => {
+    return stateChanges(before, now).flatMap(([kind, text]) => {
       if (kind === "same") return text;
-      if (kind === "gone") return text.trim() ? make("del", {}, text.trim()) : "";
+      if (kind === "gone") return make("del", {}, text);
       // Do not mark the indentation.
       return text.split(/(\s*\n\s*)/).map((part) => (part.trim() ? make("mark", {}, part) : part));
     });
@@ -237,7 +200,7 @@
         bar.append(jump);
       }
       this.command = [...document.querySelectorAll(".fl-page footer code")].find((code) => code.textContent.startsWith("cargo checker play "));
-      if (this.command) bar.append(button("Take over", "Take over: be the network from this moment on (p)", () => this.takeOver()));
+      if (this.command) bar.append(button("Take over", "Take over: be the network from this moment on (p)", (event) => this.takeOver(event)));
       [...this.narration.keys()].forEach((row, index) => {
         const jump = button(`${index + 1}`, `To narrated event ${index + 1}`, () => (this.stop(), this.go(row)));
         jump.className = "fl-narrated";
@@ -261,7 +224,9 @@
 
     // Goes to this moment on the page of `cargo checker play`, or asks watch mode to open it. While they run, both leave
     // their addresses beside this file.
-    async takeOver() {
+    async takeOver({ detail, repeat }) {
+      // A double click, or a key that is held down, would open the game several times.
+      if (detail > 1 || repeat) return;
       this.stop();
       const command = this.command.textContent;
       const [, exercise, scenario, at] = command.match(/play (\S+) --scenario (\S+) --at (\d+)/);
@@ -324,7 +289,7 @@
       } else if (event.key === "v" && this.data.violation !== null) {
         this.stop();
         this.go(this.data.violation);
-      } else if (event.key === "p" && this.command) this.takeOver();
+      } else if (event.key === "p" && this.command) this.takeOver(event);
       else if (event.key === " " && inside && !target) this.toggle();
       else return;
       // mdBook turns pages with the same keys.

@@ -424,6 +424,23 @@ fn silence_takes_no_more_room_than_a_row() {
     assert_eq!(said, ["0.0 ms", "⋮ 60 s", "60.00 s", "⋮ 1 s", "61.00 s"]);
 }
 
+#[test]
+fn an_excerpt_takes_a_long_time_as_the_axis_writes_it() {
+    let mut trace = empty(1);
+    trace
+        .events
+        .extend([3_600_000, 3_602_000].map(|ms| event(ms, Some(0), Happens::Restart)));
+
+    let layout = layout(&trace, &moments(&trace), 744.0);
+    let said = Vec::from_iter(layout.axis.iter().map(|label| label.text.as_str()));
+    assert_eq!(said, ["⋮ 1 h", "1 h", "⋮ 2 s", "1 h 2 s"]);
+
+    for time in ["1 h", "60 min", "3600 s", "1 h 2 s", "1 h 1 s..1 h 3 s"] {
+        let step = format!("at {time} \"restarts\"");
+        assert!(Excerpt::new(&trace, &step).is_ok(), "{time}");
+    }
+}
+
 /// The texts of the rows of a picture.
 fn said(name: &str) -> String {
     let (trace, story) = recording(name);
@@ -759,7 +776,7 @@ fn a_page_needs_nothing_from_elsewhere() {
             "{word}"
         );
     }
-    assert!(PLAYER_JS.len() + PLAYER_CSS.len() < 45_000);
+    assert!(PLAYER_JS.len() + PLAYER_CSS.len() < 52_000);
     assert!(!PLAYER_JS.contains("</") && !PLAYER_CSS.contains("</"));
 }
 
