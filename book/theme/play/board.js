@@ -138,7 +138,7 @@
       // While it plays, a board can take several steps at once.
       if (this.shown !== moment) this.before = isForward && playing ? this.shown : earlier.at(-1);
 
-      this.view = this.protocol?.(moment, earlier);
+      this.view = Network.fitsRing(moment.nodes.length) ? this.protocol?.(moment, earlier) : undefined;
       Object.assign(this.root.dataset, { verdict, playing, step: index, broken: this.isBroken, drawn: Boolean(this.view) });
       fill(this.network.hint, this.hint());
       fill(this.network.badge, this.isBroken ? "✗ broken" : time(moment.now));
@@ -185,7 +185,7 @@
     // Where stages or the drawing report the outcome so far, a failure that can still be averted does not count yet.
     get isBroken() {
       const { note, alarm } = this.view?.table ?? {};
-      const isPremature = (this.stages || note) && !alarm && this.game.verdict !== "failed";
+      const isPremature = (this.stages || note) && !alarm && !this.game.isProven && this.game.verdict !== "failed";
       return this.game.isBroken && !isPremature;
     }
 

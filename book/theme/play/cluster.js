@@ -112,7 +112,7 @@
     const head = make("tr", {}, ...[corner, ...columns].map(heading), summary && make("th", { class: "play-summary", scope: "col" }, summary));
     return [
       make("div", { class: "play-title" }, title),
-      make("div", { class: "play-grid", tabindex: 0, role: "group", "aria-label": title }, make("table", {}, head, ...lines)),
+      make("div", { class: "play-grid fl-box", tabindex: 0, role: "group", "aria-label": title }, make("table", {}, head, ...lines)),
       (alarm ?? note) && make("div", { class: alarm ? "play-alarm" : "play-note" }, alarm ?? note),
       make("div", { class: "play-legend" }, ...legend.map((cell) => make("span", {}, box(cell, { "aria-hidden": "true" }), cell.description))),
       make("div", { class: "play-legend play-is-optional" }, "The arc around a node is its timer. Its dots count the nodes that support it."),

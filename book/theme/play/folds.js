@@ -17,11 +17,11 @@
   ];
 
   class Folds {
-    flight = part("flight");
+    flight = make("div", { class: "play-flight fl-box" });
     states = part("states");
     lanes = part("tools");
     count = part("count");
-    timeline = Object.assign(part("timeline"), { tabIndex: 0, role: "group", ariaLabel: "History" });
+    timeline = make("div", { class: "play-timeline fl-box", tabindex: 0, role: "group", "aria-label": "History" });
 
     /** @param {any} board */
     constructor(board) {
@@ -46,7 +46,7 @@
       const { board } = this;
       const nodes = [...board.game.moment.nodes.keys()];
       const state = (/** @type {number} */ node) =>
-        make("div", { role: "group", tabindex: 0, "aria-label": board.game.names[node] }, board.name(node), stateOf(board, node, board.fields));
+        make("div", { class: "fl-box", role: "group", tabindex: 0, "aria-label": board.game.names[node] }, board.name(node), stateOf(board, node, board.fields));
       const scrolled = [...this.states.children].map(({ scrollTop }) => scrollTop);
 
       fill(this.flight, ...(this.flight.parentElement.open ? this.pendingLines() : []));

@@ -33,7 +33,15 @@
   const same = (a, b) =>
     a && b && typeof a === "object" ? Object.keys({ ...a, ...b }).every((key) => same(a[key], b[key])) : a === b;
   const nameOf = ({ label }) => label.match(/^\w+/)?.[0] ?? label;
-  const time = (micros) => `${Number((micros / 1000).toFixed(1))} ms`;
+
+  // A time or a duration, with the units of the pictures: `1.5 ms`, `61 s` or `1 h 2.5 s`.
+  function time(micros) {
+    if (micros < 10_000_000) return `${Number((micros / 1000).toFixed(1))} ms`;
+    const millis = Math.round(micros / 1000);
+    if (millis < 600_000) return `${millis / 1000} s`;
+    const parts = { h: Math.floor(millis / 3_600_000), min: Math.floor(millis / 60_000) % 60, s: (millis % 60_000) / 1000 };
+    return Object.entries(parts).flatMap(([unit, number]) => (number ? `${number} ${unit}` : [])).join(" ");
+  }
 
   const compile = (response) =>
     new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer().then(WebAssembly.compile);
@@ -184,6 +192,12 @@
       return this.moment.trace.nodes;
     }
 
+    // The names of the nodes alone. A plan can have more or fewer of them than the scenario usually has.
+    get members() {
+      const copies = this.moment.trace.spans.filter(({ what }) => what.kind === "lying" && what.node !== what.id);
+      return this.names.filter((_, node) => !copies.some(({ what }) => what.node === node));
+    }
+
     // Starts a new run, or follows a plan until `at`. If the reader is the client, the check waits for the reader.
     async start(given, at = 0) {
       const { format, scenario, warmUp } = this.about;
@@ -287,9 +301,17 @@
       return ended || (onlyCheckIsLeft && failure.kind === "broken") ? "failed" : "doomed";
     }
 
+    // Whether the calls that prove the failure have happened, so that no move can avert it.
+    get isProven() {
+      const { failure, trace } = this.moment;
+      const hasHappened = ({ node, called, isAnswered }) =>
+        trace.calls.some((call) => call.node === node && call.called === called && (call.response !== null || !isAnswered));
+      return failure?.proof?.every(hasHappened) ?? false;
+    }
+
     // Whether the reader has broken the promise, even if the check will only notice that later.
     get isBroken() {
-      return this.moment.failure?.kind === "broken" && (this.verdict === "failed" || !this.history[0].failure);
+      return this.moment.failure?.kind === "broken" && (this.verdict === "failed" || this.isProven || !this.history[0].failure);
     }
 
     get over() {
@@ -369,7 +391,7 @@
     happen(event) {
       const { pending, now } = this.moment;
       const node = event.to ?? event.node;
-      if (this.isPaused(node)) return { why: `The scenario has paused ${this.about.names[node]}. Press Step to let time pass.` };
+      if (this.isPaused(node)) return { why: `The scenario has paused ${this.names[node]}. Press Step to let time pass.` };
       if (event === pending[0] && (event.at <= Math.max(event.earliest, now + TICK) || this.powerless))
         return this.inOrder(event);
       const earlier =
@@ -429,7 +451,7 @@
     cut(copy, peer) {
       const node = this.idOf(copy);
       const isOneWay = peer !== undefined;
-      const to = isOneWay ? [peer] : [...this.about.names.keys()].filter((other) => other !== node);
+      const to = isOneWay ? [peer] : [...this.members.keys()].filter((other) => other !== node);
       const cut = { fault: "partition", from: [node], to, "one-way": isOneWay };
       return {
         why: this.powerless || (find({ faults: this.cuts() }, cut) && "You have made this cut already."),
@@ -454,7 +476,7 @@
         why:
           (!offset && "In this scenario, all clocks are right.") ||
           ((hasBegun || find(plan, { fault: "skew", node })) && "A clock can be set only once, before any time has passed."),
-        take: () => this.go({ ...plan, faults }, place, `You set ${this.about.names[node]}'s clock ${time(offset)} ahead.`),
+        take: () => this.go({ ...plan, faults }, place, `You set ${this.names[node]}'s clock ${time(offset)} ahead.`),
       };
     }
 
@@ -466,7 +488,7 @@
     // The nodes that hear the first and the second copy of a node.
     listeners(id) {
       const of = (isFirst) => this.spans("lying").find((span) => span.id === id && (span.node === id) === isFirst)?.["heard-by"];
-      return { first: of(true) ?? [...this.about.names.keys()].filter((peer) => peer !== id), second: of(false) ?? [] };
+      return { first: of(true) ?? [...this.members.keys()].filter((peer) => peer !== id), second: of(false) ?? [] };
     }
 
     // Makes a node lie: from now on, `peers` hear only these of its `copies`, which are "first" and "second".
@@ -477,7 +499,7 @@
       const before = this.listeners(node),
         after = {};
       for (const [copy, listeners] of Object.entries(before))
-        after[copy] = [...this.about.names.keys()].filter((peer) =>
+        after[copy] = [...this.members.keys()].filter((peer) =>
           peers.includes(peer) ? copies.includes(copy) : listeners.includes(peer),
         );
       return {
@@ -497,10 +519,8 @@
 
     // Crashes a node "now", or "before" or "after" its next sync takes effect.
     crash(node, when) {
-      const {
-        names,
-        faults: { crashes, crashOf, down, loseUnsynced },
-      } = this.about;
+      const { names } = this;
+      const { crashes, crashOf, down, loseUnsynced } = this.about.faults;
       const why =
         this.powerless ||
         (!crashes && "This scenario's promise does not cover crashes that you cause.") ||
@@ -519,8 +539,8 @@
 
     // Takes a node down together with its disk. Its next start is that of a replacement.
     destroy(node) {
-      const { names, faults } = this.about;
-      const { machineLosses, crashOf, down } = faults;
+      const { names } = this;
+      const { machineLosses, crashOf, down } = this.about.faults;
       const { nodes, rebuilding = node } = this.moment;
       const why =
         this.powerless ||
@@ -573,7 +593,7 @@
         const why =
           this.over ||
           (checking && "The scenario's check sends the requests now. Undo to an earlier moment to send yours.") ||
-          (nodes[node].state === null && `${this.about.names[node]} is down. Restart it first.`) ||
+          (nodes[node].state === null && `${this.names[node]} is down. Restart it first.`) ||
           (isFollowUp && !subjects.includes(subject(request)) && "This request refers to another that you have not sent yet.") ||
           (used > 0 && !repeats && "This request can be sent only once in this scenario. Start over to send it again.") ||
           (client === undefined && "This client is still waiting for an answer. Deliver messages until it gets one.");

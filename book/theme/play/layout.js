@@ -38,8 +38,8 @@
     return { x: from.x + dx / 2 - dy * aside, y: from.y + dy / 2 + dx * aside };
   }
 
-  /** @param {BoardBox} a @param {BoardBox} b */
-  const overlap = (a, b) => Math.abs(a.x - b.x) < (a.width + b.width) / 2 + GAP && Math.abs(a.y - b.y) < (a.height + b.height) / 2 + GAP;
+  /** @param {BoardBox} a @param {BoardBox} b @param {number} gap */
+  const overlap = (a, b, gap = GAP) => Math.abs(a.x - b.x) < (a.width + b.width) / 2 + gap && Math.abs(a.y - b.y) < (a.height + b.height) / 2 + gap;
 
   /** Offsets from a point, nearest first. */
   const STEPS = Array.from({ length: 29 }, (_, step) => GRID * (step - 14));
@@ -55,5 +55,5 @@
     return undefined;
   }
 
-  Object.assign(shared, { boxOf, freePlace, halfway, ring });
+  Object.assign(shared, { boxOf, freePlace, halfway, overlap, ring });
 })();

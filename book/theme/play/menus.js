@@ -10,6 +10,7 @@
 
   const COPIES = { first: ["first"], second: ["second"], both: ["first", "second"], neither: [] };
   const MARGIN = 6;
+  const MOST_NAMES = 10;
 
   /** @param {string} title @param {unknown[]} items */
   const section = (title, items) => items.some(Boolean) && part("section", part("title", title), part("tools", ...items));
@@ -47,7 +48,8 @@
 
   /** @param {any} board @param {Cut} cut */
   function healButton(board, cut) {
-    const [from, to] = [cut.from, cut.to].map((side) => side.map((node) => board.game.names[node]).join(", "));
+    const named = (/** @type {number[]} */ side) => (side.length > MOST_NAMES ? `${side.length} nodes` : side.map((node) => board.game.names[node]).join(", "));
+    const [from, to] = [cut.from, cut.to].map(named);
     return board.button(cut["both-ways"] ? `Heal the cut between ${from} and ${to}` : `Heal the cut from ${from} to ${to}`, board.game.heal(cut));
   }
 
@@ -78,7 +80,8 @@
   /** @param {any} board @param {number} node */
   function faultButtons(board, node) {
     const { game } = board;
-    const { names, faults } = game.about;
+    const { faults } = game.about;
+    const names = game.members;
     // The first copy of a liar has the buttons for both.
     if (game.idOf(node) !== node) return { usual: [], more: [] };
 
@@ -146,7 +149,7 @@
     const contents = isNode ? nodeMenu(board, id) : [messageRow(board, board.network.packets.drawn.get(id).message)];
     const close = make("button", { type: "button", class: "play-close", "aria-label": "Close", onclick: () => board.toggleMenu(id) }, "×");
     const label = isNode ? board.game.names[id] : anchor.ariaLabel;
-    const menu = make("div", { class: "play-menu", role: "dialog", "aria-label": label }, ...contents, close);
+    const menu = make("div", { class: "play-menu fl-box", role: "dialog", "aria-label": label }, ...contents, close);
     const frame = board.network.element;
     frame.append(menu);
 

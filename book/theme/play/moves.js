@@ -127,7 +127,7 @@
     /** The step with this name, if there is one now. @param {string} move @returns {Step | undefined} */
     find(move) {
       const words = move.split(" ");
-      const [node, ...peers] = words.map((word) => this.about.names.indexOf(word)).filter((index) => index >= 0);
+      const [node, ...peers] = words.map((word) => this.members.indexOf(word)).filter((index) => index >= 0);
       const steps = [
         this.next(),
         this.finish(),

@@ -3,11 +3,9 @@
 (() => {
   "use strict";
   const shared = /** @type {any} */ (globalThis).Faultline;
-  const { Packets, boxOf, card, colored, disc, fill, grid, hue, make, part, ring } = shared;
+  const { Packets, boxOf, card, colored, disc, fill, grid, hue, make, overlap, part, ring } = shared;
 
-  /** With more nodes, the links would hide the messages. */
-  const MOST_LINKED = 10;
-  /** The style sheet has a size of node for clusters of up to so many nodes. */
+  /** The style sheet has a size of node for rings of up to so many nodes. More nodes stand in rows, and show only their names. */
   const SIZES = [2, 3, 6, 10];
 
   /** @param {number} count */
@@ -16,6 +14,9 @@
   const link = (from, to, look = "") => make("path", { class: `play-link ${look}`, d: `M${from.x} ${from.y}L${to.x} ${to.y}` });
 
   class Network {
+    /** @param {number} count */
+    static fitsRing = (count) => SIZES.some((most) => count <= most);
+
     /** @type {BoardBox[]} */
     centers = [];
     /** @type {HTMLElement[]} */
@@ -43,7 +44,7 @@
     }
 
     measure() {
-      return `${this.area.offsetWidth} ${this.area.offsetHeight} ${this.buttons.length}`;
+      return `${this.area.offsetWidth} ${this.area.offsetHeight} ${this.board.game.names} ${Boolean(this.board.view)}`;
     }
 
     /** In a consensus protocol, a color stands for a term or ballot. Elsewhere, it stands for a node. @param {number} node */
@@ -61,13 +62,35 @@
       const scroller = newest?.closest(".play-grid");
       scroller?.scrollTo(newest.offsetLeft - scroller.clientWidth * 0.65, 0);
 
-      if (this.size !== this.measure()) this.packets.clear();
+      if (this.size !== this.measure()) {
+        this.packets.clear();
+        this.arrange();
+      }
       this.size = this.measure();
-      const boxes = (/** @type {string} */ selector) => [...this.area.querySelectorAll(selector)].map((part) => boxOf(part, this.area));
-      this.centers = boxes(".play-body");
+      this.centers = this.boxes(".play-body");
       this.drawLinks();
-      const hidden = this.packets.draw(boxes(".play-body, .play-caption, .play-hint, .play-corner"), isAnimated ? before : undefined);
+      const hidden = this.packets.draw(this.boxes(".play-body, .play-caption, .play-hint, .play-corner"), isAnimated ? before : undefined);
       Object.assign(this.more, { hidden: !hidden, textContent: `${hidden} more in flight` });
+    }
+
+    /** @param {string} selector @returns {BoardBox[]} */
+    boxes(selector) {
+      return [...this.area.querySelectorAll(selector)].map((part) => boxOf(part, this.area));
+    }
+
+    /** Puts the nodes on a ring if it has room for them and their names, and otherwise in rows. */
+    arrange() {
+      /** @type {string[]} */
+      const names = this.board.game.names;
+      const { dataset, style } = this.element;
+      style.setProperty("--longest-name", Math.max(...names.map(({ length }) => length)));
+      style.setProperty("--most-columns", Math.ceil(Math.sqrt(1.6 * names.length)));
+      dataset.size = SIZES.find((most) => names.length <= most) ?? "many";
+
+      const cards = this.boxes(".play-card");
+      const isCrowded = cards.some((card, index) => cards.slice(0, index).some((other) => overlap(card, other, 0)));
+      const isCutOff = [...this.nodes.querySelectorAll(".play-head b")].some((name) => name.scrollWidth > name.clientWidth);
+      if (isCrowded || isCutOff) dataset.size = "many";
     }
 
     /** The buttons stay while their contents change, so that neither a tap nor the focus is lost. @param {BoardMoment} before */
@@ -83,7 +106,6 @@
           return button;
         });
         fill(this.nodes, ...this.buttons);
-        this.element.dataset.size = SIZES.find((most) => count <= most) ?? "many";
       }
 
       this.buttons.forEach((button, node) => {
@@ -101,7 +123,8 @@
       const lines = pairs(this.centers.length).flatMap(([a, b]) => {
         const [from, to] = [this.centers[a], this.centers[b]];
         const isCut = cuts.some(({ from, to }) => (from.includes(a) && to.includes(b)) || (from.includes(b) && to.includes(a)));
-        if (!isCut) return this.centers.length <= MOST_LINKED ? link(from, to) : [];
+        // Between rows, the links would hide the messages.
+        if (!isCut) return this.element.dataset.size === "many" ? [] : link(from, to);
         const cross = `M${(from.x + to.x) / 2} ${(from.y + to.y) / 2}m-5-5l10 10m0-10l-10 10`;
         return [link(from, to, "play-is-cut"), make("path", { class: "play-cross", d: cross })];
       });

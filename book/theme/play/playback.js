@@ -25,7 +25,7 @@
    * @param {any} game
    * @param {number[]} [nodes] the nodes that may get it
    */
-  function someRequest(game, nodes = [...game.about.names.keys()]) {
+  function someRequest(game, nodes = [...game.members.keys()]) {
     /** @type {{ node: number, request: string }[]} */
     const calls = game.moment.trace.calls;
     const choices = nodes.flatMap((node) => {

@@ -59,7 +59,7 @@
     return servers;
   }
 
-  /** Reports the first entry that a node has replaced after committing it. @param {{ log?: Log }[][]} history */
+  /** Reports the first committed entry that its node has replaced, or in whose place another was committed. @param {{ log?: Log }[][]} history */
   function overwritten(history) {
     /** @type {number[][]} */
     const terms = history[0].map(() => []);
@@ -69,7 +69,13 @@
         const index = log.base + offset + 1;
         const committed = terms[node][index] ?? term;
         if (committed !== term) return `Entry ${index} from term ${committed} was committed, and then overwritten.`;
-        if (index <= log.committed) terms[node][index] = term;
+        // The commit index of a node that is down is NaN.
+        const isCommitted = index <= log.committed;
+        if (!isCommitted) continue;
+
+        const rival = terms.map((others) => others[index] ?? term).find((other) => other !== term);
+        if (rival !== undefined) return `Entry ${index} was committed twice: from term ${rival}, and from term ${term}.`;
+        terms[node][index] = term;
       }
     }
     return undefined;

@@ -62,7 +62,6 @@
       await super.start({ ...this.given, faults: [{ fault: "cluster-size", last: count - 1 }] });
       for (let node = this.about.names.length; node < count; node++)
         for (const { routes } of this.deck) routes.push(...routes.map((/** @type {object} */ route) => ({ ...route, node })));
-      this.about.names = this.names;
     }
 
     /** @param {object} [plan] */

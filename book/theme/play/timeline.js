@@ -6,11 +6,16 @@
   const ROW = 24; // pixels of a row with one line, as in the style sheet
   const ROWS = 50;
   const MOST_SENTENCES = 4; // about one step
+  const MOST_LISTED = 10;
   const CAPTIONS = { "broken-assumption": "what if: ", "torn-write": "torn write: " };
 
   const hue = (node) => `play-hue-${node % 6}`;
 
-  const listed = (words) => new Intl.ListFormat("en").format(words);
+  function listed(words) {
+    const shown = words.length > MOST_LISTED ? [...words.slice(0, 3), `${words.length - 3} others`] : words;
+    return new Intl.ListFormat("en").format(shown);
+  }
+
   const responds = (call) => `responds to “${sayLabel(call.request)}” with “${sayResponse(call)}”`;
 
   // One sentence for the arrival of messages that have the same label.

@@ -26,7 +26,8 @@
 
   /** @param {any} board @returns {HTMLElement[]} */
   function promiseLines(board) {
-    const { promise, invariants, isAttack, names } = board.game.about;
+    const { names, about } = board.game;
+    const { promise, invariants, isAttack } = about;
     const words = isAttack ? /** @type {typeof PROMISE} */ (GOAL) : PROMISE;
     return [promise, ...invariants].map((text, index) => {
       const state = standing(board, index);
@@ -51,7 +52,7 @@
     const isUnfair = kind === "broken" && excesses.length > 0;
     return [
       make("b", {}, `✗ ${title}`),
-      skip && ". If the network works from here on, the run ends like this:",
+      skip && !game.isProven && ". If the network works from here on, the run ends like this:",
       // A panic's message is the reader's own text.
       make("pre", {}, kind === "broken" ? sayFailure(text, game.names) : [text, place].filter(Boolean).join("\n")),
       skip,

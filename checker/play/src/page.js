@@ -54,9 +54,16 @@
         scenarios.push({ ...scenario, id: `${scenario.test}-5`, game: larger, failed: false });
     }
     const size = ({ length }) => (length === 1 ? "1 node" : `${length} nodes`);
-    const options = scenarios.map(({ id, title, game }) => make("option", { value: id }, `${title} (${size(game.about.names)})`));
+    const options = scenarios.map(({ id }) => make("option", { value: id }));
     const select = make("select", { onchange: () => (location.hash = `scenario=${select.value}`) }, ...options);
     const board = new Board(document.querySelector(".play"), make("label", { class: "play-choice" }, "Scenario", select));
+    // The run on the board can have another size than its scenario usually has.
+    const label = ({ title, game }) => `${title} (${size(game === board.game ? game.members : game.about.names)})`;
+    board.onDraw = () => {
+      // Even the same text would disturb an open menu.
+      for (const [index, text] of scenarios.map(label).entries()) if (options[index].textContent !== text) options[index].textContent = text;
+    };
+    board.onDraw();
     board.isOwnCode = true;
     board.protocol = protocols.get(exercise.id);
     document.addEventListener("keydown", (event) => event.target === document.body && board.key(event));

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import axe from "axe-core";
 import { click, press, unfold, verdict } from "./board.js";
+import { unsigned } from "./scrolling.js";
 import { opened } from "./site.js";
 
 const { SCREENSHOTS } = process.env;
@@ -62,6 +63,7 @@ async function assertLegible(page) {
   assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`)), []);
   const parts = page.locator("html, .play, .play-transport, .play-menu, .play-timeline li");
   assert.deepEqual(await parts.evaluateAll((all) => all.filter((it) => it.scrollWidth > it.clientWidth + 1).map((it) => it.className)), []);
+  assert.deepEqual(await page.evaluate(unsigned), []);
 }
 
 test("Figure 8: only the leader with the bug commits the entry that is overwritten", async (context) => {
@@ -140,8 +142,16 @@ test("a write vanishes with a machine, unless its replacement waits with its vot
 
   await click(board, "(a)", "(b)");
   assert.match((await nodes()).join(" | "), /n0: accepted\[x\] 2.* \| n1: rebuilding, accepted\[x\] none \| n2: accepted\[x\] 1/);
+  await click(board, "(c)", /Undo/, /Undo/, /Undo/);
+  assert.equal((await nodes())[2], "n2: accepted[x] 1, Get x → waiting");
+  assert.equal((await texts(board, "badge"))[0], "! will fail", "losing n1's reply would still avert it");
+  await click(board, /Redo/);
+  assert.equal((await texts(board, "badge"))[0], "✗ broken");
   await click(board, "(c)");
   assert.equal((await nodes())[2], "n2: accepted[x] 1, Get x → 1");
+  assert.equal((await texts(board, "badge"))[0], "✗ broken");
+  assert.match((await texts(board, "outcome"))[0], /^✗ Promise broken\s+Expected 2 for Get x at n2; got 1\./);
+  await shoot("replacement-c");
   await click(board, "(d)");
   assert.equal(await verdict(board), "failed");
   await shoot("replacement");
@@ -152,6 +162,65 @@ test("a write vanishes with a machine, unless its replacement waits with its vot
   await click(board, "(c)");
   assert.equal((await nodes())[2], "n2: accepted[x] 1, Get x → waiting");
 });
+
+test("two entries that are committed at one index raise the alarm, even if no node overwrites its own", async (context) => {
+  const { page } = await open(context, FIGURE_8);
+  const alarm = (...nodes) =>
+    page.evaluate((nodes) => Faultline.protocols.get("raft-log")({ nodes, trace: { nodes: ["n0", "n1"], events: [], messages: [] } }, []).table.alarm, nodes);
+  const up = (term, committed) => ({ state: `Server { role: Follower, term: 3, committed: ${committed}, log: [Entry { term: ${term} }] }`, disk: [] });
+  const down = { state: null, disk: [["term", "3"], ["log", '[{"term":3}]']] };
+  for (const other of [up(2, 1), up(3, 0), down]) assert.equal(await alarm(up(2, 1), other), undefined);
+  assert.equal(await alarm(up(2, 1), up(3, 1)), "Entry 1 was committed twice: from term 2, and from term 3.");
+});
+
+/** Runs in the page. Replaces a closed board with one whose nodes have these names, and returns the names that cannot be read. */
+async function unreadable(root, names) {
+  const about = { names: names.slice(0, 2), promise: "", invariants: [], faults: {}, workloads: [[]] };
+  const trace = JSON.stringify({ nodes: names, calls: [], events: [], messages: [], spans: [] });
+  const snapshot = { now: 0, events: 0, trace, busy: [], pending: [], happened: [], nodes: names.map(() => ({ state: "Node { value: 1 }", disk: [] })) };
+  const game = await Faultline.Game.of(async (question) => JSON.stringify(JSON.parse(question).plan ? { snapshot, failure: null, events: 1 } : about));
+
+  const fresh = root.cloneNode();
+  root.replaceWith(fresh);
+  const board = new Faultline.Board(fresh, document.createElement("div"));
+  await board.act(() => game.start().then(() => board.seat(game, [])));
+
+  const frame = fresh.querySelector(".play-drawing").getBoundingClientRect();
+  const cards = [...fresh.querySelectorAll(".play-node")].map((card) => card.getBoundingClientRect());
+  const contains = (a, b) => a.left <= b.left + 1 && b.right <= a.right + 1 && a.top <= b.top + 1 && b.bottom <= a.bottom + 1;
+  const overlaps = (a, b) => a !== b && a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const labels = fresh.querySelectorAll(".play-head b");
+  return names.filter((name, node) => {
+    const letters = document.createRange();
+    letters.selectNodeContents(labels[node]);
+    const isWhole = labels[node].textContent === name && contains(cards[node], letters.getBoundingClientRect());
+    return !isWhole || !contains(frame, cards[node]) || cards.some((other) => overlaps(cards[node], other));
+  });
+}
+
+for (const width of [1920, 1280, 390])
+  test(`at ${width} pixels, any number of nodes can be told apart, whatever their names`, async (context) => {
+    const { board, shoot } = await open(context, PAXOS, { width });
+    for (const stem of ["n", "worker-", "THE-WAREHOUSE-IN-THE-WESTERN-REGION-WITH-NUMBER-"])
+      for (const length of [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 27, 64]) {
+        const names = Array.from({ length }, (_, node) => stem + node);
+        assert.deepEqual(await board.evaluate(unreadable, names), [], `${length} nodes`);
+        if (stem === "n" && length <= 9) assert.equal(await board.locator(".play-facts:visible").count(), length, "a ring has room for their states");
+        if ([9, 64].includes(length)) await shoot(`${width}-${length}-${stem.length}`);
+      }
+  });
+
+for (const width of [1920, 1280, 390])
+  test(`at ${width} pixels, every box of a board that scrolls says so`, async (context) => {
+    const { page, board, shoot, accept } = await open(context, FIGURE_8, { width });
+    await accept();
+    await click(board, "(c)");
+    for (const title of ["Messages", "State", "History"]) await unfold(board, title);
+    await click(board, /^n0:/);
+    await shoot(`scrolling-${width}`);
+    assert.ok(await board.locator(".play-timeline").evaluate((box) => box.scrollHeight > box.clientHeight));
+    assert.deepEqual(await page.evaluate(unsigned), []);
+  });
 
 test("a machine is destroyed from its menu, and no second one until it has rebuilt", async (context) => {
   const { board, accept } = await open(context, REPLACEMENT, PHONE);

@@ -146,7 +146,7 @@ const FAILURES = {
 // A move is a verb, a node, and a pattern for the request or message. `leader` is the node that leads the latest term.
 function step(game, move) {
   const { pending, nodes } = game.moment;
-  const { names } = game.about;
+  const { names } = game;
   const [verb, name, ...words] = move.split(" ");
   const terms = nodes.map(({ state }) => Number(state?.match(/role: Leader, term: (\d+)/)?.[1] ?? 0));
   const node = name === "leader" ? terms.indexOf(Math.max(...terms)) : names.indexOf(name);
@@ -240,6 +240,19 @@ testBoards("a stage breaks the promise", ({ bug, stages }) => bug && stages.leng
     if (game.verdict === "failed") return assertPromiseCoversFailure(game, board.bug);
   }
   assert.fail("every stage keeps the promise");
+});
+
+test("long times have larger units", () => {
+  const times = [1_500, 9_999_000, 61_250_000, 600_000_000, 3_600_000_000, 3_661_500_000];
+  assert.deepEqual(times.map(Faultline.time), ["1.5 ms", "9999 ms", "61.25 s", "10 min", "1 h", "1 h 1 min 1.5 s"]);
+});
+
+test("the database's recordings show both parts of a start's number", () => {
+  const file = (design) => String(read(`traces/database-replacement/a_write_survives_on_its_last_copy--solution--seed-1${design}.json`));
+  for (const text of ["", "--design-leader"].map(file)) {
+    assert.match(text, /"label":"\w+ start=\(1, 1\)/);
+    assert.doesNotMatch(text, /"(label|contents|state)":"(?:[^"\\]|\\.)*4294967297/);
+  }
 });
 
 const source = (file) => String(read(`../checker/course/src/quiz/${file}`));
