@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 use simulator::history::CallRecord;
 use simulator::{
     Blame, Deadline, Detours, Faults, Generator, NodeId, Random, Scenario, Simulation,
-    Specification, Time, Workload, assert_kept, broken, cases, ms, row, secs, specification, table,
+    Specification, Time, Workload, actual_state, assert_kept, broken, cases, expected_state, ms,
+    row, secs, specification, table,
 };
 
 const EVERYONE: [NodeId; NODES] = [NodeId::new(0), NodeId::new(1), NodeId::new(2)];
@@ -70,28 +71,12 @@ impl Step {
     /// As it appears in tables.
     fn briefly(self) -> String {
         match self {
-            Step::Add { at, what } => format!("{at} adds {}", short(what.name())),
-            Step::Remove { at, what } => format!("{at} removes {}", short(what.name())),
-            Step::Often { at, what } => format!("{at} adds, removes {}", short(what.name())),
             Step::Many { at, count } => format!("{at} adds, removes {count}"),
             Step::Merge { from, into } => format!("{into} merges {from}"),
             Step::MergeOld { from, into, .. } => format!("{into} merges old {from}"),
+            Step::Add { .. } | Step::Remove { .. } | Step::Often { .. } => format!("{self:?}"),
         }
     }
-}
-
-/// An element in a table. A long one is cut short, so that a row fits on a line.
-fn short(element: &str) -> String {
-    match element.char_indices().nth(5) {
-        Some((end, _)) => format!("\"{}…\"", &element[..end]),
-        None => format!("{element:?}"),
-    }
-}
-
-/// A set in a table.
-fn cell(elements: &BTreeSet<String>) -> String {
-    let elements: Vec<String> = elements.iter().map(|element| short(element)).collect();
-    format!("{{{}}}", elements.join(", "))
 }
 
 /// The age of an old copy in words.
@@ -157,9 +142,9 @@ impl Copy {
     fn live_adds(&self) -> String {
         let steps = Vec::from_iter(self.live().map(|(step, _)| step.to_string()));
         match steps.as_slice() {
-            [] => "none".to_owned(),
-            [step] => format!("step {step}"),
-            steps => format!("steps {}", steps.join(", ")),
+            [] => "no live add".to_owned(),
+            [step] => format!("live add: step {step}"),
+            steps => format!("live adds: steps {}", steps.join(", ")),
         }
     }
 
@@ -174,7 +159,7 @@ struct Copies(Vec<Vec<Copy>>);
 impl Copies {
     /// Empty copies. Also starts the table, in which each step shows the copy that it changed.
     fn new() -> Copies {
-        table(["step", "live adds", "expected", "actual"]);
+        table(["step", "expected", "actual"]);
         Copies(EVERYONE.map(|node| vec![Copy::new(node)]).to_vec())
     }
 
@@ -195,6 +180,7 @@ impl Copies {
             Step::Merge { into, .. } | Step::MergeOld { into, .. } => into,
         };
         let mut copy = self.latest(node).clone();
+        actual_state!(node, copy.set);
         match step {
             Step::Add { what, .. } => {
                 copy.set.add(what.name());
@@ -225,11 +211,13 @@ impl Copies {
         row(|| {
             [
                 format!("{}. {}", number + 1, step.briefly()),
-                copy.live_adds(),
-                cell(&copy.should_hold()),
-                cell(&copy.set.elements()),
+                format!("{:?}", copy.should_hold()),
+                format!("{:?}", copy.set.elements()),
             ]
         });
+        expected_state(|| copy.live_adds());
+        actual_state!(node, copy.set);
+
         self.0[node.index()].push(copy);
         node
     }
