@@ -38,6 +38,23 @@ impl<'t> CheckMessage<'t> {
         CheckMessage { trace, text, lines }
     }
 
+    /// Returns its text.
+    pub fn text(&self) -> &'t str {
+        self.text
+    }
+
+    /// Returns the last callback after the event `after` whose time it gives, as in `at 12 ms`.
+    pub fn last_dated_event(&self, after: usize) -> Option<usize> {
+        let text = self.lines.join(" ");
+        let events = &self.trace.events;
+        let is_dated = |index: &usize| {
+            let event = &events[*index];
+            let is_later = event.at > events[after].at && event.what.begins_callback();
+            is_later && text.contains(&format!("at {}", event.at))
+        };
+        (after..events.len()).rfind(is_dated)
+    }
+
     /// Returns the nodes that it names. It says what was expected, then a semicolon, then what
     /// happened; the nodes of that part come first.
     pub fn nodes(&self) -> Vec<usize> {

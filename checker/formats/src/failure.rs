@@ -25,6 +25,9 @@ pub struct Failure {
     /// Where a node panicked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub panic_site: Option<PanicSite>,
+    /// Whether an invariant became false only in the run's last callback, after the response that it blames.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub outlasts_response: bool,
     /// Whether it breaks a safety promise. Only the suite of a submission finds that out.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub breaks_safety: bool,

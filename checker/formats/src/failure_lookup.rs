@@ -1,6 +1,5 @@
 //! Relates the facts of a failure to the nodes, calls and events of their trace.
 
-use crate::Time;
 use crate::assertion::{BrokenAssertion, Mode};
 use crate::evidence::{Evidence, FailureKind};
 use crate::trace::{EventKind, PanicSite, Trace};
@@ -32,24 +31,6 @@ impl Trace {
 }
 
 impl Evidence {
-    /// Returns when the last of the cited calls was answered, if the failure is about a response.
-    /// A check may go on after that, but no later call or fault can have caused the failure.
-    #[doc(hidden)]
-    pub fn complete_at(&self, trace: &Trace) -> Option<Time> {
-        if !matches!(
-            self.kind,
-            FailureKind::WrongAnswer | FailureKind::MissedDeadline
-        ) {
-            return None;
-        }
-        let (failed, others) = self.calls.split_first()?;
-        let answered = trace.calls.get(*failed)?.answered?;
-
-        let others = others.iter().filter_map(|call| trace.calls.get(*call));
-        let ends = others.map(|call| call.answered.unwrap_or(call.called));
-        Some(ends.fold(answered, Time::max))
-    }
-
     /// Returns the event that broke the promise, as an index into [`Trace::events`]. There is none if time ran out.
     pub fn event(&self, trace: &Trace) -> Option<usize> {
         trace

@@ -28,6 +28,8 @@ mod failure;
 mod failure_lookup;
 mod fault;
 #[doc(hidden)]
+pub mod fault_words;
+#[doc(hidden)]
 pub mod folding;
 #[doc(hidden)]
 pub mod gaps;
@@ -38,8 +40,12 @@ pub mod json;
 #[doc(hidden)]
 pub mod label;
 #[doc(hidden)]
+pub mod list;
+#[doc(hidden)]
 pub mod micros;
 mod migrations;
+#[doc(hidden)]
+pub mod moments;
 mod node_id;
 #[doc(hidden)]
 pub mod order;
@@ -47,6 +53,8 @@ mod plain;
 pub mod plan;
 #[doc(hidden)]
 pub mod plural;
+#[doc(hidden)]
+pub mod reach;
 pub mod record;
 #[doc(hidden)]
 pub mod run_kinds;

@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use crate::record::{Cause, Difference, MOST_LISTED, Place, Run, Story, Verdict};
+use crate::list::first_items;
+use crate::record::{Cause, Difference, Place, Run, Story, Verdict};
 use crate::trace::Trace;
 
 const NOT_DETERMINISTIC_ADVICE: &str = "  \
@@ -83,16 +84,11 @@ fn write_field(
 }
 
 fn write_list(f: &mut fmt::Formatter<'_>, items: &[String], noun: &str) -> fmt::Result {
-    // A count of one would take the place of its item.
-    let listed = if items.len() > MOST_LISTED + 1 {
-        MOST_LISTED
-    } else {
-        items.len()
-    };
-    for item in &items[..listed] {
+    let (listed, others) = first_items(items);
+    for item in listed {
         writeln!(f, "    - {item}")?;
     }
-    if listed < items.len() {
+    if others > 0 {
         writeln!(
             f,
             "    - and so on; the plan has every {noun} ({} in all)",

@@ -228,9 +228,6 @@ pub struct Cause {
 /// The most faults that a reader can follow in one story.
 pub const READABLE_FAULTS: usize = 6;
 
-/// A story in plain text lists this many faults or operations, and counts the rest.
-pub const MOST_LISTED: usize = 10;
-
 /// The story of a broken promise: the smallest failing run. Its `Display` tells it in plain text.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]

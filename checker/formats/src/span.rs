@@ -1,9 +1,8 @@
-//! The faults that last for a while, as a trace has them, and how a diagram shows each.
+//! The faults that last for a while, as a trace has them.
 
 use serde::{Deserialize, Serialize};
 
 use crate::Family;
-use crate::micros::micros_in_words;
 
 /// The kinds of [`TraceSpan`](crate::trace::TraceSpan).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,64 +87,18 @@ impl TraceSpanKind {
         }
     }
 
-    /// Returns how a diagram shows it. `names` are those of all nodes.
-    pub(crate) fn drawn(&self, names: &[String]) -> Drawn {
-        let list = |nodes: &[usize]| {
-            let names: Vec<&str> = nodes.iter().map(|node| names[*node].as_str()).collect();
-            names.join(",")
-        };
+    /// Returns whether it is a partition that stops the messages from one node to another.
+    #[doc(hidden)]
+    pub fn blocks(&self, sender: usize, receiver: usize) -> bool {
+        let crosses =
+            |from: &[usize], to: &[usize]| from.contains(&sender) && to.contains(&receiver);
         match self {
-            // The crash and the restart are events, with rows of their own.
-            TraceSpanKind::Down { .. } => Drawn {
-                lifeline: Some("░"),
-                ..Drawn::default()
-            },
-            TraceSpanKind::Paused { .. } => Drawn {
-                begins: Some("┊ paused".to_owned()),
-                ends: Some("│ resumes".to_owned()),
-                lifeline: Some("┊"),
-            },
             TraceSpanKind::Cut {
                 from,
                 to,
                 both_ways,
-            } => {
-                let (from, to) = (list(from), list(to));
-                let link = if *both_ways { "╳" } else { "╳▶" };
-                Drawn {
-                    begins: Some(format!("── {from} {link} {to} cut ──")),
-                    ends: Some(format!("── {from} and {to} reconnected ──")),
-                    lifeline: None,
-                }
-            }
-            TraceSpanKind::Lying { node, heard_by, .. } => Drawn {
-                begins: Some(match heard_by[..] {
-                    [] => format!("── {} is silent ──", names[*node]),
-                    _ => format!("── {} speaks only to {} ──", names[*node], list(heard_by)),
-                }),
-                ends: None,
-                lifeline: Some("║"),
-            },
-            TraceSpanKind::Skewed { offset, drift, .. } => Drawn {
-                begins: Some(match offset {
-                    0 if *drift < 0 => "◴ slow clock".to_owned(),
-                    0 => "◴ fast clock".to_owned(),
-                    1.. => format!("◴ clock {} ahead", micros_in_words(offset.unsigned_abs())),
-                    ..0 => format!("◴ clock {} behind", micros_in_words(offset.unsigned_abs())),
-                }),
-                ..Drawn::default()
-            },
+            } => crosses(from, to) || *both_ways && crosses(to, from),
+            _ => false,
         }
     }
-}
-
-/// How a diagram shows a span.
-#[derive(Default)]
-pub(crate) struct Drawn {
-    /// The row in which it begins, if it has one.
-    pub begins: Option<String>,
-    /// The row in which it ends, if it has one.
-    pub ends: Option<String>,
-    /// What replaces the lifeline of its node while it lasts.
-    pub lifeline: Option<&'static str>,
 }

@@ -65,6 +65,11 @@ impl Trace {
         (event.node == span.what.node() && note.on_fault().is_some()).then_some(note)
     }
 
+    /// Returns whether a fault ended before the run did.
+    pub fn has_ended(&self, span: &TraceSpan) -> bool {
+        span.until < self.end || span.events_until < self.events.len()
+    }
+
     /// Returns whether the event at this index is the first start of a replacement.
     pub fn starts_replacement(&self, index: usize) -> bool {
         let event = &self.events[index];

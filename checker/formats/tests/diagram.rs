@@ -181,6 +181,7 @@ fn only(events: impl Iterator<Item = What>) -> Trace {
             .map(|(what, time)| event(time, Some(0), what))
             .collect(),
         messages: Vec::new(),
+        calls: Vec::new(),
         spans: Vec::new(),
         ..everything()
     }
@@ -221,7 +222,7 @@ fn no_fault_and_no_call_is_ever_left_out() {
         "├───Put x=1───▶│",
         "├─────────Copy x=1────────✕",
         "├───Copy x=1──▶│",
-        "n0 ╳ n2 cut",
+        "n0 cut off from n2",
         "n0 and n2 reconnected",
         "paused",
         "resumes",
@@ -328,4 +329,12 @@ fn the_event_that_last_changed_a_field_is_shown_however_old_it_is() {
         text.contains("Beat(7)") && !text.contains("Beat(8)"),
         "{text}"
     );
+}
+
+#[test]
+fn a_call_that_never_reaches_its_node_has_a_row() {
+    let mut trace = only([What::Sync].into_iter());
+    trace.calls = everything().calls;
+    let text = draw(&trace).join("\n");
+    assert!(text.contains("Put x=1────────✕"), "{text}");
 }

@@ -9,7 +9,7 @@ use super::layout::{LABELED, labeled};
 use super::story_parts::{chart_lines, paint};
 use story::observation::readable;
 use story::text::{count, wrap};
-use story::timeline::Timeline;
+use story::timeline::{self, Timeline};
 
 /// The parts of a failure. Any of them can be empty.
 #[derive(Default)]
@@ -181,8 +181,7 @@ impl Brief<'_> {
         let Some(timeline) = self.timeline else {
             return last_lines(self.table, width, room);
         };
-        timeline
-            .table(width, room)
+        timeline::Table::glance(timeline, width, room)
             .iter()
             .map(|line| paint(line))
             .collect()
@@ -250,11 +249,18 @@ pub fn abridged(text: &str, aside: Option<&str>, width: usize, room: usize) -> S
     let text = readable(text);
     let mut lines = Vec::from_iter(text.lines().filter(|line| Some(*line) != aside));
     let is_other_call = |line: &&str| is_listed_call(line) && !is_marked_call(line);
+    let mut gap = None;
     while lines.len() > room || wrap(&lines.join("\n"), width).len() > room {
         let Some(call) = lines.iter().position(is_other_call) else {
             break;
         };
         lines.remove(call);
+        gap.get_or_insert(call);
+    }
+
+    let mut lines = Vec::from_iter(lines.into_iter().map(str::to_owned));
+    if let Some(next) = gap.and_then(|gap| lines.get_mut(gap)) {
+        *next = format!("⋮{}", next.strip_prefix(' ').unwrap_or(next));
     }
     lines.join("\n")
 }
@@ -269,6 +275,10 @@ mod tests {
         let aside = "The other calls do not explain it.";
         let text = format!("{proof}\n{aside}");
         assert_eq!(abridged(&text, Some(aside), 80, 3), proof);
+        assert_eq!(
+            abridged(&text, Some(aside), 80, 2),
+            "No order fits:\n⋮ ✗ Get"
+        );
     }
 
     #[test]

@@ -14,7 +14,7 @@ use course::exit::Exit;
 use runner::grading::Graded;
 use runner::grading::outcome::{Crash, Outcome, ScenarioResult};
 use runner::grading::{Scan, assertions, earned, exit, points, primary_failure, story};
-use story::timeline::{ROWS, Row, Timeline};
+use story::timeline::{JsonRow, Timeline};
 use story::words::uncolored;
 
 /// The format of JSON reports. It increases when a field is renamed, removed or given another meaning, but not when one is
@@ -224,7 +224,7 @@ struct EvidenceWithEvent {
 struct Rows {
     #[serde(skip_serializing_if = "Option::is_none")]
     suspect: Option<Suspect>,
-    rows: Vec<Row>,
+    rows: Vec<JsonRow>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cause: Option<String>,
 }
@@ -278,7 +278,7 @@ impl<'a> Scenario<'a> {
                 .map(|it| pointing(report.exercise, it))
                 .map(|timeline| Rows {
                     suspect: Suspect::of(&timeline).filter(|_| report.exercise.kind.has_nodes()),
-                    rows: timeline.rows(ROWS),
+                    rows: timeline.json_rows(),
                     cause: timeline.observation().map(str::to_owned),
                 }),
             evidence: trace.and_then(|trace| {

@@ -1,14 +1,15 @@
 //! The lines about a node that panicked.
 
-use story::timeline::Timeline;
+use formats::trace::Trace;
+use story::timeline::{stack_of_panic, state_at_panic};
 
 use super::layout::labeled;
 
 /// The node's state and its stack. There are no lines for any other failure.
-pub(super) fn panic_site(timeline: &Timeline<'_>, width: usize) -> Vec<String> {
+pub(super) fn panic_site(trace: &Trace, width: usize) -> Vec<String> {
     let texts = [
-        ("State", timeline.state_at_panic()),
-        ("Stack", timeline.stack_of_panic()),
+        ("State", state_at_panic(trace)),
+        ("Stack", stack_of_panic(trace)),
     ];
     let known = texts
         .into_iter()
@@ -38,7 +39,7 @@ mod tests {
                 functions,
                 state,
             });
-            panic_site(&Timeline::of(&trace).unwrap(), 80)
+            panic_site(&trace, 80)
         };
 
         assert_eq!(

@@ -142,7 +142,7 @@ impl Sources {
     /// timeline's starting point replied or sent.
     pub fn excerpt(&self, timeline: &Timeline<'_>, width: usize) -> Vec<String> {
         let mut lines = Vec::new();
-        for step in timeline.marked() {
+        for &step in timeline.marked() {
             let mut row = timeline.details(step);
             row.call_sites.retain(|site| site.method == "assert");
             lines.extend(self.lines(&row));

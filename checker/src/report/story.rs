@@ -167,7 +167,10 @@ pub(super) fn analyzed(
         );
     }
     if let Some(timeline) = timeline {
-        let timeline = pointing(exercise, timeline);
+        let mut timeline = pointing(exercise, timeline);
+        if detail == Detail::All {
+            timeline = timeline.unabridged();
+        }
         let Rows {
             lines: rows,
             omissions,
@@ -178,11 +181,15 @@ pub(super) fn analyzed(
             below.extend(labeled("Not shown", &omissions.join("; "), wide));
         }
         if timeline.has_timed_out() {
-            let states = timeline.states().into_iter();
-            let states = Vec::from_iter(states.map(|(node, state)| format!("{node}: {state}")));
+            let states = timeline.states();
             below.extend(labeled("End state", &states.join("\n"), wide));
         }
-        below.extend(super::panic_site::panic_site(&timeline, wide));
+        below.extend(
+            story
+                .trace
+                .iter()
+                .flat_map(|trace| super::panic_site::panic_site(trace, wide)),
+        );
         // By now, a terminal has scrolled past the beginning.
         if rows.len() > SHORT_TABLE + 1 && next != Next::Elsewhere && form == Form::Full {
             let brief = Brief {
@@ -195,7 +202,7 @@ pub(super) fn analyzed(
         // The list of a plan that the reader wrote confirms how it was understood.
         if form == Form::Concise && !matches!(story.run, Run::Written | Run::Answer) {
             lines.truncate(above_lists);
-            lines.extend(story_lists::beyond_rows(story, &timeline, &steps, &rows));
+            lines.extend(story_lists::beyond_rows(story, &timeline, &steps));
             lines.push(String::new());
             lines.extend(lead_in);
         } else {

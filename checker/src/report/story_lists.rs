@@ -2,18 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use formats::list::first_items;
 use formats::plan::Fault;
 use formats::record::Story;
 use formats::trace::Client;
 use story::operations::Operations;
 use story::timeline::Timeline;
-use story::words::uncolored;
 
 use super::Detail;
 use super::layout::{field, item};
-
-/// The most faults, and the most calls, in a report. A flood can leave thousands, which nobody reads.
-const LISTED: usize = 30;
 
 /// All faults and then all calls, numbered.
 pub(super) fn numbered(story: &Story, detail: Detail) -> Vec<String> {
@@ -21,23 +18,25 @@ pub(super) fn numbered(story: &Story, detail: Detail) -> Vec<String> {
         Detail::All => &story.faults[..],
         Detail::Rows | Detail::Diagram => story.brief_faults(),
     };
-    let operations = Operations::of(story).items;
+    let operations = match detail {
+        Detail::All => Operations::one_by_one(story),
+        Detail::Rows | Detail::Diagram => Operations::of(story).items,
+    };
     let count = faults.len() + operations.len();
     [
-        list(faults, 1, count),
-        list(&operations, faults.len() + 1, count),
+        list(faults, 1, count, detail),
+        list(&operations, faults.len() + 1, count, detail),
     ]
     .concat()
 }
 
-/// The faults, and the calls, unless the rows of these `steps` say the same in their `lines`.
+/// The faults, and the calls, unless the rows of these `steps` say the same.
 pub(super) fn beyond_rows(
     story: &Story,
     timeline: &Timeline<'_>,
     steps: &BTreeSet<usize>,
-    lines: &[String],
 ) -> Vec<String> {
-    let in_rows = timeline.faults_in_rows(steps, &uncolored(&lines.join("\n")));
+    let in_rows = timeline.faults_in_rows(steps);
     let has_all_faults =
         in_rows == Some(story.fault_count) && story.plan.faults.iter().all(fits_into_row);
 
@@ -64,7 +63,7 @@ fn calls_beyond(story: &Story, in_rows: &BTreeSet<usize>) -> Vec<String> {
         return labeled_list(if count == 1 { "Call" } else { "Calls" }, &items);
     }
     let others = Vec::from_iter(others.into_iter().map(|call| items[call].clone()));
-    labeled_list("Also sent", &others)
+    labeled_list("Besides", &others)
 }
 
 /// No row says that a timer is late or a clock is wrong, for example.
@@ -107,21 +106,27 @@ fn labeled_list(label: &str, texts: &[String]) -> Vec<String> {
     if texts.is_empty() {
         return Vec::new();
     }
-    let mut shown = texts[..texts.len().min(LISTED)].to_vec();
-    shown.extend(remainder(texts));
+    let (shown, others) = first_items(texts);
+    let shown = Vec::from_iter(shown.iter().cloned().chain(remainder(others)));
     field(label, &shown.join(";\n"))
 }
 
 /// Numbers `texts` from `first` on, in a list that ends with `last`.
-fn list(texts: &[String], first: usize, last: usize) -> Vec<String> {
-    let shown = texts.iter().take(LISTED).zip(first..);
-    let items = shown.flat_map(|(text, number)| item(number, last, text));
-    let more = remainder(texts).map(|more| format!("    {more}"));
+fn list(texts: &[String], first: usize, last: usize, detail: Detail) -> Vec<String> {
+    let (shown, others) = match detail {
+        Detail::All => (texts, 0),
+        Detail::Rows | Detail::Diagram => first_items(texts),
+    };
+    let items = shown
+        .iter()
+        .zip(first..)
+        .flat_map(|(text, number)| item(number, last, text));
+    let more = remainder(others).map(|more| format!("    {more}"));
     items.chain(more).collect()
 }
 
-fn remainder(texts: &[String]) -> Option<String> {
-    (texts.len() > LISTED).then(|| format!("… and {} more", texts.len() - LISTED))
+fn remainder(others: usize) -> Option<String> {
+    (others > 0).then(|| format!("… and {others} more"))
 }
 
 #[cfg(test)]
@@ -129,8 +134,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_long_list_is_cut_short() {
-        let lines = list(&vec!["a fault".to_owned(); 100], 1, 102);
-        assert_eq!(lines[29..], ["     30. a fault", "    … and 70 more"]);
+    fn a_long_list_is_cut_short_unless_all_is_wanted() {
+        let lines = |detail| list(&vec!["a fault".to_owned(); 100], 1, 102, detail);
+        assert_eq!(
+            lines(Detail::Rows)[9..],
+            ["     10. a fault", "    … and 90 more"]
+        );
+        assert_eq!(lines(Detail::All).len(), 100);
     }
 }

@@ -29,7 +29,7 @@ fn table_lines(timeline: &Timeline<'_>, table: &Table, width: usize) -> Vec<Stri
 pub(super) struct Rows {
     pub lines: Vec<String>,
     pub omissions: Vec<String>,
-    /// The steps with which the rows begin.
+    /// The steps that the rows display.
     pub steps: BTreeSet<usize>,
 }
 
@@ -42,6 +42,7 @@ pub(super) fn rows(timeline: &Timeline<'_>, width: usize, detail: Detail, is_sho
             width,
             if is_short { SHORT_TABLE } else { usize::MAX },
         )
+        .with_relevant_changes(timeline)
     } else {
         return exchanges(timeline, width);
     };
@@ -64,7 +65,7 @@ fn exchanges(timeline: &Timeline<'_>, width: usize) -> Rows {
     Rows {
         lines,
         omissions: exchanges.omissions(timeline),
-        steps: exchanges.shown().map(|it| exchanges.steps(it)[0]).collect(),
+        steps: exchanges.displayed().collect(),
     }
 }
 

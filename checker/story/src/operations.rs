@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use formats::reach::last_relevant_event;
 use formats::record::{Run, Story};
 use formats::trace::{Client, Trace, TraceCall};
 
@@ -30,9 +31,7 @@ pub struct Operations {
 impl Operations {
     /// The operations of this story.
     pub fn of(story: &Story) -> Operations {
-        let is_written = matches!(story.run, Run::Written | Run::Answer);
-        let trace = story.trace.as_ref().filter(|trace| !trace.calls.is_empty());
-        let Some(trace) = trace.filter(|trace| !is_written && can_be_drawn(trace)) else {
+        let Some(trace) = with_calls(story) else {
             return Operations {
                 count: story.operations.len(),
                 items: story.operations.clone(),
@@ -53,15 +52,28 @@ impl Operations {
                 .collect(),
         }
     }
+
+    /// A sentence for each operation, however many there are.
+    pub fn one_by_one(story: &Story) -> Vec<String> {
+        let Some(trace) = with_calls(story) else {
+            return story.operations.clone();
+        };
+        let sentences = one_by_one(story, calls_until_failure(trace), &trace.nodes);
+        sentences.iter().map(|item| visible(item)).collect()
+    }
+}
+
+/// The trace of a story, if its calls are the operations.
+fn with_calls(story: &Story) -> Option<&Trace> {
+    let is_written = matches!(story.run, Run::Written | Run::Answer);
+    let trace = story.trace.as_ref()?;
+    (!is_written && !trace.calls.is_empty() && can_be_drawn(trace)).then_some(trace)
 }
 
 /// Leaves out the calls that a check makes after the wrong response. A planned call stays even
 /// then, because shrinking has shown that the failure needs it.
 fn calls_until_failure(trace: &Trace) -> &[TraceCall] {
-    let Some(end) = trace
-        .evidence()
-        .and_then(|evidence| evidence.complete_at(trace))
-    else {
+    let Some(end) = last_relevant_event(trace).map(|last| trace.events[last].at) else {
         return &trace.calls;
     };
     let is_needed = |call: &TraceCall| call.called <= end || !call.client.is_check();

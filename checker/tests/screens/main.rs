@@ -71,8 +71,9 @@ fn shown(id: &str, name: &str, design: Option<&str>) -> Shown {
         return Shown { report, details };
     }
 
-    let timeline = Timeline::of(story.trace.as_ref().unwrap()).unwrap();
-    if timeline.state_at_panic().is_none() {
+    let trace = story.trace.as_ref().unwrap();
+    let timeline = Timeline::of(trace).unwrap();
+    if trace.panic_site().is_none() {
         assert_eq!(timeline.suspect(), None);
     }
     let steps = (0..timeline.step_count()).take(1_000);

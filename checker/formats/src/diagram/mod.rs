@@ -18,7 +18,7 @@
 //! # Ok::<(), serde_json::Error>(())
 //! ```
 
-mod moments;
+mod rows;
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -26,11 +26,12 @@ use std::ops::Range;
 use crate::event::EventKind;
 pub use crate::label::condense;
 use crate::label::{fit, shorten};
+use crate::moments::{Moment, MomentKind};
 use crate::order::OrderBy;
 use crate::selection::listed_calls;
-use crate::trace::{Fate, Trace, TraceMessage, TraceSpan, TraceSpanKind};
+use crate::trace::{Fate, Trace, TraceEvent, TraceMessage, TraceSpan, TraceSpanKind};
 use crate::{Time, chart};
-use moments::{Moment, What, choose, has_ended, moments};
+use rows::{candidates, choose};
 
 /// The maximum width of a diagram, in columns. A report indents it by four and stays within 80.
 pub const WIDTH: usize = 76;
@@ -86,13 +87,13 @@ fn draw_rows(trace: &Trace, width: usize, citations: &[BTreeSet<usize>]) -> Diag
         let lines = chart::draw(chart, is_broken, width.max(WIDTH), chart::HEIGHT);
         return Diagram { lines, rows: 0 };
     }
-    let moments = moments(trace);
+    let moments = candidates(trace);
     let mut chosen = choose(trace, &moments, citations);
     let shown = shown(trace, chosen.iter().map(|index| &moments[*index]));
     let layout = Layout::new(trace, &shown, width.max(WIDTH));
     // A row shows nothing if none of its nodes has a column.
     chosen.retain(|index| {
-        let nodes = moments[*index].nodes(trace);
+        let nodes = rows::nodes(trace, moments[*index].what);
         nodes.is_empty() || nodes.iter().any(|node| layout.nodes[*node].is_some())
     });
     let mut lines = vec![layout.header(trace)];
@@ -140,16 +141,14 @@ fn draw_rows(trace: &Trace, width: usize, citations: &[BTreeSet<usize>]) -> Diag
 /// Returns the indices of the events, and those of the messages, that have a row in [`draw`].
 #[doc(hidden)]
 pub fn drawn(trace: &Trace) -> (BTreeSet<usize>, BTreeSet<usize>) {
-    let moments = moments(trace);
+    let moments = candidates(trace);
     let (mut events, mut messages) = (BTreeSet::new(), BTreeSet::new());
     for index in choose(trace, &moments, &[]) {
-        let Moment { event, what, .. } = &moments[index];
-        if let What::Event(..) | What::Disk { .. } = what {
-            events.insert(*event);
+        let what = moments[index].what;
+        if let MomentKind::Event(event) | MomentKind::Disk(event, _) = what {
+            events.insert(event);
         }
-        if let What::Event(EventKind::Deliver { message }, _) | What::Lost(message) = what {
-            messages.insert(*message);
-        }
+        messages.extend(what.message(trace));
     }
     (events, messages)
 }
@@ -157,7 +156,7 @@ pub fn drawn(trace: &Trace) -> (BTreeSet<usize>, BTreeSet<usize>) {
 /// Returns the message that most of the omitted rows show, if there are many: a flood of messages explains a run.
 fn usual<'t>(
     trace: &'t Trace,
-    moments: &[Moment<'_>],
+    moments: &[Moment],
     chosen: &BTreeSet<usize>,
 ) -> Option<&'t TraceMessage> {
     const MANY: usize = 50;
@@ -166,7 +165,7 @@ fn usual<'t>(
     let mut count = 0;
     for index in left_out {
         count += 1;
-        if let What::Event(EventKind::Deliver { message }, _) = moments[index].what {
+        if let Some(EventKind::Deliver { message }) = moments[index].what.event(trace) {
             messages.push(&trace.messages[*message]);
         }
     }
@@ -246,6 +245,11 @@ impl Layout {
         }
     }
 
+    /// A node without a column is at the right edge.
+    fn column(&self, node: usize) -> usize {
+        self.nodes[node].unwrap_or(self.width - 1)
+    }
+
     fn header(&self, trace: &Trace) -> String {
         let mut row = Row::blank(format!("{:>TIME$}", "time"), self.width);
         if let Some(client) = self.client {
@@ -274,9 +278,9 @@ fn ending(name: &str, longest: usize) -> String {
 }
 
 /// Returns whether to draw each node: only if one of these events happens there.
-fn shown<'a>(trace: &Trace, moments: impl Iterator<Item = &'a Moment<'a>>) -> Vec<bool> {
+fn shown<'a>(trace: &Trace, moments: impl Iterator<Item = &'a Moment>) -> Vec<bool> {
     let mut shown = vec![false; trace.nodes.len()];
-    for node in moments.flat_map(|moment| moment.nodes(trace)) {
+    for node in moments.flat_map(|moment| rows::nodes(trace, moment.what)) {
         shown[node] = true;
     }
     if !shown.contains(&true) {
@@ -332,114 +336,134 @@ impl Row {
     }
 }
 
-fn row(trace: &Trace, layout: &Layout, moment: &Moment<'_>) -> Row {
+fn row(trace: &Trace, layout: &Layout, moment: &Moment) -> Row {
     let mut row = lifelines(trace, layout, moment.at);
-    let node = |index: usize| layout.nodes[index].unwrap_or(layout.width - 1);
-    match &moment.what {
-        What::Event(what, at_node) => {
-            let column = at_node.map_or(TIME + 1, node);
-            match what {
-                EventKind::Request { call } => {
-                    let call = &trace.calls[*call];
-                    arrow(
-                        &mut row,
-                        layout.client.unwrap_or(TIME),
-                        column,
-                        &call.request,
-                        Tip::Arrives,
-                    );
-                }
-                EventKind::Reply { call } => {
-                    let response = trace.calls[*call].response.as_deref().unwrap_or_default();
-                    arrow(
-                        &mut row,
-                        column,
-                        layout.client.unwrap_or(TIME),
-                        response,
-                        Tip::Arrives,
-                    );
-                }
-                EventKind::Deliver { message } => {
-                    let message = &trace.messages[*message];
-                    let (from, to) = (node(message.from), node(message.to));
-                    let label = match message.copy_of {
-                        Some(_) => format!("↻ {}", message.label),
-                        None => message.label.clone(),
-                    };
-                    if from == to {
-                        row.put_within(to, &format!("↺ {label}"));
-                    } else {
-                        arrow(&mut row, from, to, &label, Tip::Arrives);
-                    }
-                    if message.delayed.is_some() {
-                        let start = match message.copy_of {
-                            Some(_) => "again; sent",
-                            None => "sent",
-                        };
-                        aside(&mut row, from.max(to), &format!("{start} {}", message.sent));
-                    }
-                }
-                EventKind::Disconnect { peer } => {
-                    row.put_within(column, &format!("╳ disconnected from {peer}"))
-                }
-                EventKind::Timer { timer } => {
-                    row.put_within(column, &format!("◷ {}", crate::label::label(timer)))
-                }
-                // These appear in the rows of the disk.
-                EventKind::Write(_) | EventKind::Sync => {}
-                EventKind::Note(note) => row.put_within(column, &format!("● {note}")),
-                EventKind::Crash { lost } if lost.is_empty() => row.put_within(column, "✖ crash"),
-                EventKind::Crash { lost } => {
-                    row.put_within(column, &format!("✖ crash, losing {}", lost.join(", ")));
-                }
-                EventKind::MachineLoss => row.put_within(column, "✖ machine lost"),
-                EventKind::Start | EventKind::Restart => row.put_within(column, "● restart"),
-                EventKind::Heal => row.put_within(column, "── all faults end ──"),
-                EventKind::Violation { text } => {
-                    // The text after a colon is not shown here, so remove the colon.
-                    let text = text.lines().next().unwrap_or_default();
-                    let text = text.trim_end_matches(':');
-                    row = Row::blank(row.time, layout.width);
-                    row.put_within(TIME + 2, &format!("✗ {text}"));
-                }
-            }
-        }
-        What::Disk {
-            node: at_node,
-            written,
-            synced,
-        } => {
-            let written = written.join(", ");
-            let text = match (written.is_empty(), synced) {
-                (true, _) => "▪ sync".to_owned(),
-                (false, true) => format!("▪ sync {written}"),
-                (false, false) => format!("▪ write {written}"),
-            };
-            row.put_within(node(*at_node), &text);
-        }
-        What::Lost(index) => {
-            let message = &trace.messages[*index];
+    let column = moment
+        .what
+        .node(trace)
+        .map_or(TIME + 1, |node| layout.column(node));
+    let client = layout.client.unwrap_or(TIME);
+
+    match moment.what {
+        MomentKind::Event(event) => draw_event(&mut row, trace, layout, event, column),
+        MomentKind::Disk(first, last) => row.put_within(column, &disk(&trace.events[first..=last])),
+        MomentKind::Undelivered(index) => {
+            let message = &trace.messages[index];
             let tip = match message.fate {
                 Fate::Cut(_) => Tip::Cut,
                 Fate::InFlight => Tip::Late,
                 Fate::NodeDown(_) => Tip::Down,
                 _ => Tip::Lost,
             };
+            let (from, to) = (layout.column(message.from), layout.column(message.to));
+            arrow(&mut row, from, to, &message.label, tip);
+        }
+        MomentKind::Unreached(call) => {
+            let call = &trace.calls[call];
             arrow(
                 &mut row,
-                node(message.from),
-                node(message.to),
-                &message.label,
-                tip,
+                client,
+                layout.column(call.node),
+                &call.request,
+                Tip::Down,
             );
         }
-        // A second copy is in the last column, which has no room for its listeners.
-        What::Begins(TraceSpanKind::Lying { .. }, text) => row.put_within(TIME + 1, text),
-        What::Begins(span, text) | What::Ends(span, text) => {
-            row.put_within(span.node().map_or(TIME + 1, node), text)
+        MomentKind::Begins(span) | MomentKind::Ends(span) => {
+            let label = moment
+                .what
+                .edge(trace)
+                .map(|edge| edge.label)
+                .unwrap_or_default();
+            match &trace.spans[span].what {
+                TraceSpanKind::Cut { .. } => row.put_within(column, &format!("── {label} ──")),
+                // A second copy is in the last column, which has no room for its listeners.
+                TraceSpanKind::Lying { node, .. } => {
+                    row.put_within(TIME + 1, &format!("── {} {label} ──", trace.nodes[*node]));
+                }
+                _ => row.put_within(column + 1, &format!(" {label}")),
+            }
         }
     }
     row
+}
+
+fn draw_event(row: &mut Row, trace: &Trace, layout: &Layout, event: usize, column: usize) {
+    let client = layout.client.unwrap_or(TIME);
+    let text = match &trace.events[event].what {
+        EventKind::Request { call } => {
+            return arrow(
+                row,
+                client,
+                column,
+                &trace.calls[*call].request,
+                Tip::Arrives,
+            );
+        }
+        EventKind::Reply { call } => {
+            let response = trace.calls[*call].response.as_deref().unwrap_or_default();
+            return arrow(row, column, client, response, Tip::Arrives);
+        }
+        EventKind::Deliver { message } => {
+            return draw_arrival(row, layout, &trace.messages[*message]);
+        }
+        EventKind::Violation { text } => {
+            // The text after a colon is not shown here, so remove the colon.
+            let text = text
+                .lines()
+                .next()
+                .unwrap_or_default()
+                .trim_end_matches(':');
+            row.cells.fill(' ');
+            return row.put_within(TIME + 2, &format!("✗ {text}"));
+        }
+        EventKind::Disconnect { peer } => format!("╳ disconnected from {peer}"),
+        EventKind::Timer { timer } => format!("◷ {}", crate::label::label(timer)),
+        EventKind::Write(_) | EventKind::Sync => disk(&trace.events[event..=event]),
+        EventKind::Note(note) => format!("● {note}"),
+        EventKind::Crash { lost } if lost.is_empty() => "✖ crash".to_owned(),
+        EventKind::Crash { lost } => format!("✖ crash, losing {}", lost.join(", ")),
+        EventKind::MachineLoss => "✖ machine lost".to_owned(),
+        EventKind::Start | EventKind::Restart => "● restart".to_owned(),
+        EventKind::Heal => "── all faults end ──".to_owned(),
+    };
+    row.put_within(column, &text);
+}
+
+fn draw_arrival(row: &mut Row, layout: &Layout, message: &TraceMessage) {
+    let (from, to) = (layout.column(message.from), layout.column(message.to));
+    let (label, when) = match message.copy_of {
+        Some(_) => (format!("↻ {}", message.label), "again; sent"),
+        None => (message.label.clone(), "sent"),
+    };
+    if from == to {
+        row.put_within(to, &format!("↺ {label}"));
+    } else {
+        arrow(row, from, to, &label, Tip::Arrives);
+    }
+    if message.delayed.is_some() {
+        aside(row, from.max(to), &format!("{when} {}", message.sent));
+    }
+}
+
+/// The writes and syncs of one callback: `▪ sync a=1; write b=2`.
+fn disk(events: &[TraceEvent]) -> String {
+    let is_sync = |event: &TraceEvent| event.what == EventKind::Sync;
+    let batches = events.split_inclusive(is_sync).map(|batch| {
+        let verb = if batch.iter().any(is_sync) {
+            "sync"
+        } else {
+            "write"
+        };
+        let writes = batch.iter().filter_map(|event| match &event.what {
+            EventKind::Write(write) => {
+                let value = write.value.as_deref().unwrap_or("removed");
+                Some(format!(" {}={value}", write.target()))
+            }
+            _ => None,
+        });
+        format!("{verb}{}", Vec::from_iter(writes).join(","))
+    });
+    format!("▪ {}", Vec::from_iter(batches).join("; "))
 }
 
 /// Returns a row with only the lifelines: `│` up, `░` down, `┊` paused, `║` lying.
@@ -455,8 +479,13 @@ fn lifelines(trace: &Trace, layout: &Layout, at: Time) -> Row {
             .iter()
             .filter(|span| span.what.node() == Some(index));
         let trouble = own
-            .filter(|span| span.from <= at && (at < span.until || !has_ended(trace, span)))
-            .find_map(|span| span.what.drawn(&trace.nodes).lifeline);
+            .filter(|span| span.from <= at && (at < span.until || !trace.has_ended(span)))
+            .find_map(|span| match span.what {
+                TraceSpanKind::Down { .. } => Some("░"),
+                TraceSpanKind::Paused { .. } => Some("┊"),
+                TraceSpanKind::Lying { .. } => Some("║"),
+                TraceSpanKind::Cut { .. } | TraceSpanKind::Skewed { .. } => None,
+            });
         row.put(column, trouble.unwrap_or("│"));
     }
     row

@@ -6,6 +6,7 @@ use super::cited::cited;
 use crate::callbacks::Callback;
 use crate::check_message::CheckMessage;
 use crate::event::EventKind;
+use crate::reach::last_relevant_event;
 use crate::trace::Trace;
 
 /// Where a failure points.
@@ -16,9 +17,16 @@ pub struct Blame {
     pub calls: BTreeSet<usize>,
     /// The callback in which the promise broke. `None` if it broke because time ran out.
     pub wrong: Option<usize>,
+    /// The last callback that the failure can depend on, if that may come after `wrong`.
+    pub last: Option<usize>,
 }
 
 impl Blame {
+    /// Returns the last callback of the story, or `None` if the story lasts as long as the run.
+    pub fn end(&self) -> Option<usize> {
+        self.wrong.and(self.wrong.max(self.last))
+    }
+
     /// Returns where the failure of a run points.
     pub fn of(trace: &Trace, callbacks: &[Callback<'_>]) -> Blame {
         if let Some(assertion) = trace.broken_assertion().filter(|broken| broken.ends_run) {
@@ -31,6 +39,7 @@ impl Blame {
                     .last
                     .callback
                     .filter(|number| *number < callbacks.len()),
+                last: None,
             };
         }
 
@@ -83,6 +92,10 @@ impl Blame {
                     .or(last)
             }
         };
+        let last = match trace.evidence() {
+            Some(_) => last_relevant_event(trace).and_then(holding),
+            None => last_without_evidence(trace, callbacks, &calls, wrong),
+        };
         nodes.extend(wrong.map(|it| callbacks[it].node));
         nodes.extend(calls.iter().map(|call| trace.calls[*call].node));
         let mut seen = BTreeSet::new();
@@ -91,8 +104,24 @@ impl Blame {
             nodes,
             calls,
             wrong,
+            last,
         }
     }
+}
+
+/// The last response to a cited call. If the run ends at the time of the wrong callback, any later
+/// one may have broken the promise as well.
+fn last_without_evidence(
+    trace: &Trace,
+    callbacks: &[Callback<'_>],
+    calls: &BTreeSet<usize>,
+    wrong: Option<usize>,
+) -> Option<usize> {
+    if Some(trace.events[callbacks[wrong?].event].at) == trace.violation {
+        return callbacks.len().checked_sub(1);
+    }
+    let answers_cited = |it: &Callback<'_>| it.answered.iter().any(|call| calls.contains(call));
+    callbacks.iter().rposition(answers_cited)
 }
 
 /// The calls that a text describes in prose: the last of each that it quotes, and, unless it marks a call as wrong, the

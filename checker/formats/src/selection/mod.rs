@@ -43,7 +43,7 @@ impl<'t> Selection<'t> {
     pub fn of(trace: &'t Trace, analysis: &Analysis) -> Selection<'t> {
         let callbacks = callbacks(trace);
         let blame = Blame::of(trace, &callbacks);
-        let relevant = &callbacks[..blame.wrong.map_or(callbacks.len(), |wrong| wrong + 1)];
+        let relevant = &callbacks[..blame.end().map_or(callbacks.len(), |last| last + 1)];
         let features = features::features(trace, relevant);
         let suspects = suspects::rank(trace, relevant, &features, &blame, analysis);
         let mut lists = [
@@ -53,6 +53,12 @@ impl<'t> Selection<'t> {
         ]
         .map(Vec::into_iter);
         let mut ranked = Vec::from_iter(blame.wrong.map(Item::Callback));
+        ranked.extend(
+            blame
+                .end()
+                .filter(|last| Some(*last) != blame.wrong)
+                .map(Item::Callback),
+        );
         // The story of a broken assumption makes no sense without that fault.
         let is_broken = |span: &usize| trace.note_on(&trace.spans[*span]).is_some();
         ranked.extend((0..trace.spans.len()).filter(is_broken).map(Item::Span));
@@ -135,9 +141,7 @@ fn faults(
     blame: &Blame,
     suspects: &[usize],
 ) -> Vec<Item> {
-    let end = blame
-        .wrong
-        .map_or(usize::MAX, |wrong| callbacks[wrong].event);
+    let end = blame.end().map_or(usize::MAX, |last| callbacks[last].event);
     let (mut faults, mut crashes) = (Vec::new(), Vec::new());
     for (index, span) in trace
         .spans

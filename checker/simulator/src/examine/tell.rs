@@ -1,6 +1,7 @@
 //! Turns a failed run into a story that people can read.
 
 use formats::order::OrderBy;
+use formats::reach::last_relevant_event;
 use formats::selection::listed_calls;
 
 use super::charted::take_trace;
@@ -13,7 +14,7 @@ use crate::record::{Run, Story};
 use crate::story::fault_list::FaultList;
 use crate::story::table;
 use crate::story::words::Names;
-use crate::trace::{Client, EventKind, SCRIPT, Trace, TraceCall};
+use crate::trace::{Client, SCRIPT, Trace, TraceCall};
 
 /// The longest list of faults that readers can follow.
 const MOST_LISTED: usize = 6;
@@ -139,16 +140,12 @@ fn faults(
 
 /// Returns the time from which every fault that begins comes after the failure, if that is known.
 fn first_time_after_failure(trace: &Trace) -> Option<Time> {
-    let evidence = trace.evidence()?;
-    let end = evidence.complete_at(trace)?;
-    let last = trace.events.iter().rposition(|event| match event.what {
-        EventKind::Request { call } | EventKind::Reply { call } => evidence.calls.contains(&call),
-        _ => false,
-    });
+    let last = last_relevant_event(trace)?;
+    let end = trace.events[last].at;
 
     // A script often causes its next fault in the very moment in which it gets a response.
     let mut simultaneous = trace.spans.iter().filter(|span| span.from == end);
-    let are_all_later = simultaneous.all(|span| last.is_some_and(|last| span.events_before > last));
+    let are_all_later = simultaneous.all(|span| span.events_before > last);
     Some(Time::from_micros(
         end.as_micros() + u64::from(!are_all_later),
     ))

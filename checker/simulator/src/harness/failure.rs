@@ -8,9 +8,11 @@ use super::{picture, story};
 use crate::basics::panics::catch;
 use crate::examine::Experiment;
 use crate::plan::Plan;
+use formats::list::MOST_LISTED;
+
 use crate::record::{
-    MEMORY_VARIABLE, MOST_LISTED, PLAN_VARIABLE, Run, SECRET_VARIABLE, SEED_VARIABLE,
-    SEEDS_VARIABLE, THOROUGH_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
+    MEMORY_VARIABLE, PLAN_VARIABLE, Run, SECRET_VARIABLE, SEED_VARIABLE, SEEDS_VARIABLE,
+    THOROUGH_VARIABLE, UNSHRUNK_VARIABLE, Verdict,
 };
 
 /// The variables that decide which runs are made, unless there is a plan.

@@ -653,6 +653,14 @@ pub(crate) fn finish(mut world: World, failure: Option<Failure>) -> Outcome {
         trace.failure.assertion = Some(conflict.assertion.clone());
     }
 
+    if let (Some(failure), Some(trace)) = (&outcome.failure, &mut outcome.trace)
+        && matches!(failure.cause, Cause::Always(..))
+        && let Some(blamed) = trace.evidence().and_then(|evidence| evidence.event(trace))
+    {
+        let mut later = trace.events[blamed + 1..].iter();
+        trace.failure.outlasts_response = later.any(|event| event.what.begins_callback());
+    }
+
     // Only a run with a trace becomes a story.
     if let (Some(failure), Some(trace)) = (&outcome.failure, &outcome.trace) {
         let blamed = || trace.evidence().map(|evidence| evidence.kind);

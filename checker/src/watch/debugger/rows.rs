@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use story::timeline::{Exchanges, Style, StyledLine};
+use story::timeline::{Exchanges, Style, StyledLine, Table};
 
 use super::{Debugger, REVEALED};
 use crate::report::clipped;
@@ -80,7 +80,7 @@ impl Debugger {
             let mut lines = if self.is_closed(step) {
                 exchanges.lines(timeline, exchanges.containing(step), width)
             } else {
-                timeline.opened_row(step, width, REVEALED)
+                Table::opened_row(timeline, step, width, REVEALED)
             };
             if Some(step) == last {
                 lines.extend(self.ending(exchanges, step, width));
@@ -95,8 +95,8 @@ impl Debugger {
         let wrapped = |text: String| hanging("   ", "     ", &text, width);
         let mut states = Vec::new();
         if self.timeline.has_timed_out() {
-            for (node, state) in self.timeline.states() {
-                states.extend(wrapped(format!("State of {node}: {state}")));
+            for state in self.timeline.states() {
+                states.extend(wrapped(format!("State of {state}")));
             }
         }
         if self.is_closed(last) {

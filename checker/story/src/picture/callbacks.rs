@@ -2,14 +2,13 @@
 
 use std::fmt::Write;
 
-use formats::Time;
+use formats::list::first_items;
 
 use super::label::one_line;
 use crate::escape::{html, marked};
-use crate::timeline::{ROWS, Style, Timeline, elide};
+use crate::text::count;
+use crate::timeline::{Gap, ROWS, Row, Rows, Style, Timeline, elide};
 
-/// Any further faults are only counted.
-const FAULTS: usize = 6;
 /// The maximum length of an input or an effect, in characters.
 const LONGEST: usize = 1_000;
 
@@ -75,9 +74,10 @@ fn faults(text: &mut String, timeline: &Timeline<'_>) {
         return;
     }
 
-    let mut named = Vec::from_iter(all.iter().take(FAULTS).map(|fault| escaped(fault)));
-    if all.len() > FAULTS {
-        named.push(format!("and {} more", all.len() - FAULTS));
+    let (listed, others) = first_items(&all);
+    let mut named = Vec::from_iter(listed.iter().map(|fault| escaped(fault)));
+    if others > 0 {
+        named.push(format!("and {others} more"));
     }
     let _ = writeln!(
         text,
@@ -87,60 +87,45 @@ fn faults(text: &mut String, timeline: &Timeline<'_>) {
 }
 
 fn table(text: &mut String, timeline: &Timeline<'_>) {
-    let mut steps = listed(timeline).to_vec();
-    steps.sort_unstable();
-    let loops = timeline.loops(&steps);
-
+    let Rows { rows, later } = timeline.rows(listed(timeline).iter().copied());
     text.push_str(
         "<div class=\"fl-scroll\" tabindex=\"0\"><table><thead><tr><th scope=\"col\">ms</th><th scope=\"col\">node</th>\
          <th scope=\"col\">input</th><th scope=\"col\">effects</th></tr></thead>\n<tbody>\n",
     );
-    for &step in &steps {
-        let own_loop = loops.iter().find(|it| it.steps.contains(&step));
-        let position = match own_loop {
-            Some(_) => Position::InLoop,
-            None if follows_gap(timeline, &steps, step) => Position::AfterGap,
-            None => Position::Ordinary,
-        };
-        let _ = writeln!(text, "{}", row(timeline, step, position));
-
-        if let Some(ended) = own_loop.filter(|it| it.steps.last() == Some(&step)) {
-            let _ = writeln!(
-                text,
-                "<tr class=\"fl-loop-end\"><td></td><td></td><td colspan=\"2\">↻ {}</td></tr>",
-                escaped(&ended.words)
-            );
+    for own in &rows {
+        let _ = writeln!(text, "{}", row(timeline, own.step, Some(own)));
+        if let Some(repeats) = own.in_loop.as_ref().and_then(|it| it.repeats.as_ref()) {
+            remark(text, &format!("↻ {repeats}"));
         }
+    }
+    if later > 0 {
+        remark(text, &format!("⋮ {}", count(later as u64, "later event")));
     }
     text.push_str("</tbody></table></div>\n");
 }
 
-/// Whether the previous step has no row. Nobody misses the start of a node.
-fn follows_gap(timeline: &Timeline<'_>, steps: &[usize], step: usize) -> bool {
-    let hidden = step.checked_sub(1).filter(|it| !steps.contains(it));
-    hidden
-        .map(|it| timeline.details(it))
-        .is_some_and(|it| it.at > Time::ZERO || !matches!(it.handler, Some(("on_start", _))))
+fn remark(text: &mut String, words: &str) {
+    let _ = writeln!(
+        text,
+        "<tr class=\"fl-loop-end\"><td></td><td></td><td colspan=\"2\">{}</td></tr>",
+        escaped(words)
+    );
 }
 
-/// How a row relates to its neighbors.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Position {
-    Ordinary,
-    AfterGap,
-    InLoop,
-}
-
-/// The `tr` element of a step.
-pub fn row(timeline: &Timeline<'_>, step: usize, position: Position) -> String {
+/// The `tr` element of a step, with the marks of its row if the table has one from the start.
+pub fn row(timeline: &Timeline<'_>, step: usize, row: Option<&Row>) -> String {
     let cells = timeline.cells(step);
-    let mark = match (cells.style, position) {
-        (Style::Wrong, _) => "✗ ",
-        (Style::Suspect, _) => "! ",
-        (_, Position::AfterGap) => "⋮ ",
+    let gap = if row.is_some_and(|row| row.gap == Some(Gap::Steps)) {
+        "⋮ "
+    } else {
+        ""
+    };
+    let mark = match cells.style {
+        Style::Wrong => "✗ ",
+        Style::Suspect => "! ",
         _ => "",
     };
-    let in_loop = if position == Position::InLoop {
+    let in_loop = if row.is_some_and(|row| row.in_loop.is_some()) {
         " fl-in-loop"
     } else {
         ""
@@ -159,7 +144,7 @@ pub fn row(timeline: &Timeline<'_>, step: usize, position: Position) -> String {
     );
 
     format!(
-        "<tr class=\"{}{in_loop}\" data-step=\"{step}\"><td>{mark}{}</td><td>{}</td><td>{input}</td><td>{effects}</td></tr>",
+        "<tr class=\"{}{in_loop}\" data-step=\"{step}\"><td>{gap}{mark}{}</td><td>{}</td><td>{input}</td><td>{effects}</td></tr>",
         class(cells.style),
         cells.time,
         html(&one_line(&cells.node)),

@@ -5,9 +5,9 @@ use std::collections::VecDeque;
 use formats::trace::Trace;
 use serde::Serialize;
 
-use super::callbacks::{Position, listed, row};
+use super::callbacks::{listed, row};
 use super::layout::milliseconds;
-use super::moments::{self, Moment, MomentKind, Moments, callback_end, is_violation};
+use super::moments::{self, Moment, MomentKind, Moments, callback_end};
 use super::states::shortened;
 use crate::escape::{json, visible};
 use crate::timeline::{Details, Timeline};
@@ -101,7 +101,7 @@ pub fn rows(trace: &Trace, moments: &Moments, step: &Details) -> Vec<usize> {
                 .map_or("", |node| &trace.nodes[node]);
             events.is_empty() && !step.is_wrong && moment.at == step.at && node == step.node
         }
-        _ if step.is_wrong && is_violation(trace, moment) => true,
+        _ if step.is_wrong && moment.what.is_violation(trace) => true,
         _ => event(trace, moment).is_some_and(|event| events.contains(&event)),
     };
     (0..moments.rows.len())
@@ -155,7 +155,7 @@ fn step(trace: &Trace, timeline: &Timeline<'_>, moments: &Moments, id: usize) ->
     Step {
         id,
         rows: rows(trace, moments, &details),
-        html: (!listed(timeline).contains(&id)).then(|| row(timeline, id, Position::Ordinary)),
+        html: (!listed(timeline).contains(&id)).then(|| row(timeline, id, None)),
         time: milliseconds(details.at),
         input: short(&details.input),
         changes: details.changes.iter().map(short).collect(),

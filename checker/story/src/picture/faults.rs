@@ -1,37 +1,9 @@
-//! How a picture shows each kind of fault that lasts for a while.
+//! How a picture draws each kind of fault that lasts for a while.
 
 use formats::Time;
-use formats::trace::{EventKind, Trace, TraceSpan, TraceSpanKind};
+use formats::trace::{Trace, TraceSpan, TraceSpanKind};
 
-use super::label::node_name;
-use super::style::{LabelStyle, Sign, Status};
-
-/// How a picture shows one fault.
-pub struct FaultStyle {
-    /// Where its beginning and its end appear.
-    pub shown: FaultPlacement,
-    /// What is drawn on the life line of its node.
-    pub mark: Option<Mark>,
-    /// The status of its node between its rows.
-    pub status: Option<Status>,
-    /// How it begins.
-    pub begins: Edge,
-    /// How it ends.
-    pub ends: Edge,
-}
-
-/// Where the beginning and the end of a fault appear.
-#[derive(Clone, Copy)]
-pub enum FaultPlacement {
-    /// In rows of their own.
-    InRows,
-    /// Only its beginning has a row, because it ends when the next of its kind begins.
-    InOneRow,
-    /// In the rows of its node's events that pass these two tests.
-    AsEvents([fn(&EventKind) -> bool; 2]),
-    /// Below the name of its node, because it is there from the start.
-    InHeading,
-}
+use super::style::{LabelStyle, Sign};
 
 /// A mark on a life line. Its name, after `fl-`, is its class in `player.css`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,155 +14,42 @@ pub enum Mark {
     Band(&'static str),
 }
 
-/// The beginning or the end of a fault.
-pub struct Edge {
-    /// The sign in its row.
-    pub sign: Option<Sign>,
-    /// The label of its row.
-    pub label: String,
-    /// The style of the label.
-    pub style: LabelStyle,
-    /// What happens, as a sentence.
-    pub sentence: String,
-}
-
-impl Edge {
-    fn new(sign: Option<Sign>, label: &str, style: LabelStyle, sentence: String) -> Edge {
-        let label = label.to_owned();
-        Edge {
-            sign,
-            label,
-            style,
-            sentence,
-        }
+/// What a fault draws on the life line of its node.
+pub fn mark(fault: &TraceSpanKind) -> Option<Mark> {
+    match fault {
+        TraceSpanKind::Down { .. } => Some(Mark::Band("down")),
+        TraceSpanKind::Paused { .. } => Some(Mark::Band("paused")),
+        TraceSpanKind::Skewed { .. } => Some(Mark::Line("skewed")),
+        TraceSpanKind::Lying { .. } => Some(Mark::Line("lying")),
+        TraceSpanKind::Cut { .. } => None,
     }
 }
 
-/// How a picture shows this span.
-pub fn fault_style(trace: &Trace, span: &TraceSpan) -> FaultStyle {
-    let node = span
-        .what
-        .node()
-        .map_or_else(String::new, |node| node_name(trace, node));
-    match &span.what {
-        TraceSpanKind::Down { .. } => FaultStyle {
-            shown: FaultPlacement::AsEvents([
-                |event| event.takes_down(),
-                |event| matches!(event, EventKind::Restart),
-            ]),
-            mark: Some(Mark::Band("down")),
-            status: None,
-            begins: Edge::new(None, "", LabelStyle::Note, format!("{node} is down")),
-            ends: Edge::new(None, "", LabelStyle::Note, format!("{node} is up again")),
-        },
-        TraceSpanKind::Paused { .. } => FaultStyle {
-            shown: FaultPlacement::InRows,
-            mark: Some(Mark::Band("paused")),
-            status: Some(Status::Paused),
-            begins: Edge::new(
-                Some(Sign::Pause),
-                "paused",
-                LabelStyle::Fault,
-                format!("{node} is paused"),
-            ),
-            ends: Edge::new(
-                Some(Sign::Resume),
-                "resumes",
-                LabelStyle::Note,
-                format!("{node} resumes"),
-            ),
-        },
-        TraceSpanKind::Skewed { offset, drift, .. } => {
-            let (sign, clock) = (Some(Sign::Clock), clock(*offset, *drift));
-            let right = format!("the clock of {node} is correct again");
-            FaultStyle {
-                shown: match span.from {
-                    Time::ZERO => FaultPlacement::InHeading,
-                    _ => FaultPlacement::InRows,
-                },
-                mark: Some(Mark::Line("skewed")),
-                status: None,
-                begins: Edge::new(sign, &clock, LabelStyle::Fault, format!("{node}: {clock}")),
-                ends: Edge::new(sign, "clock right again", LabelStyle::Note, right),
-            }
-        }
-        TraceSpanKind::Lying {
-            node: copy,
-            id,
-            heard_by,
-        } => {
-            let does = match heard_by[..] {
-                [] => "is silent".to_owned(),
-                _ => format!("speaks only to {}", names(trace, heard_by)),
-            };
-            let sentence = match copy == id {
-                true => format!("{node} lies, and {does}"),
-                false => format!("{node}, a second copy of {}, {does}", node_name(trace, *id)),
-            };
-            FaultStyle {
-                shown: FaultPlacement::InOneRow,
-                mark: Some(Mark::Line("lying")),
-                status: None,
-                begins: Edge::new(None, &format!("{node} {does}"), LabelStyle::Fault, sentence),
-                ends: Edge::new(None, "", LabelStyle::Note, String::new()),
-            }
-        }
-        TraceSpanKind::Cut {
-            from,
-            to,
-            both_ways,
-        } => {
-            let sides = (from.len(), to.len());
-            let (from, to) = (names(trace, from), names(trace, to));
-            let label = match both_ways {
-                true => format!("cut: {from} ╳ {to}"),
-                false => format!("cut one way: {from} ╳▶ {to}"),
-            };
-            // With several nodes on a side, "and" would not say where one side ends.
-            let sentence = match sides {
-                _ if !*both_ways => {
-                    format!("messages from {from} no longer reach {to}; the other direction works")
-                }
-                (1, 1) => format!("{from} and {to} are cut off from each other"),
-                (1, _) => format!("{from} is cut off from {to}"),
-                _ => format!("{from} are cut off from {to}"),
-            };
-            FaultStyle {
-                shown: FaultPlacement::InRows,
-                mark: None,
-                status: None,
-                begins: Edge::new(None, &label, LabelStyle::Divider, sentence),
-                ends: Edge::new(
-                    None,
-                    &format!("reconnected: {from} – {to}"),
-                    LabelStyle::Divider,
-                    format!("{from} and {to} are connected again"),
-                ),
-            }
-        }
+/// The sign and the style of the row in which a fault begins.
+pub fn beginning(fault: &TraceSpanKind) -> (Option<Sign>, LabelStyle) {
+    match fault {
+        TraceSpanKind::Paused { .. } => (Some(Sign::Pause), LabelStyle::Fault),
+        TraceSpanKind::Skewed { .. } => (Some(Sign::Clock), LabelStyle::Fault),
+        TraceSpanKind::Cut { .. } => (None, LabelStyle::Divider),
+        TraceSpanKind::Down { .. } | TraceSpanKind::Lying { .. } => (None, LabelStyle::Fault),
     }
 }
 
-/// What is wrong with a clock.
-fn clock(offset: i64, drift: i32) -> String {
-    let percent = f64::from(drift) / 10_000.0;
-    let ahead = Time::from_micros(offset.unsigned_abs());
-    match (offset, drift) {
-        (0, 0) => "clock right".to_owned(),
-        (0, 1..) => format!("clock {percent:.1}% fast"),
-        (0, _) => format!("clock {:.1}% slow", -percent),
-        (1.., 0) => format!("clock +{ahead}"),
-        (_, 0) => format!("clock −{ahead}"),
-        (1.., _) => format!("clock +{ahead}, {percent:+.1}%"),
-        _ => format!("clock −{ahead}, {percent:+.1}%"),
+/// The sign and the style of the row in which a fault ends.
+pub fn end(fault: &TraceSpanKind) -> (Option<Sign>, LabelStyle) {
+    match fault {
+        TraceSpanKind::Paused { .. } => (Some(Sign::Resume), LabelStyle::Note),
+        TraceSpanKind::Skewed { .. } => (Some(Sign::Clock), LabelStyle::Note),
+        _ => beginning(fault),
     }
 }
 
-/// `n0, n1`.
-fn names(trace: &Trace, nodes: &[usize]) -> String {
-    let names: Vec<&str> = nodes
-        .iter()
-        .map(|node| trace.nodes[*node].as_str())
-        .collect();
-    names.join(", ")
+/// A clock that is wrong from the start is described below the name of its node, and not in a row.
+pub fn is_in_heading(span: &TraceSpan) -> bool {
+    matches!(span.what, TraceSpanKind::Skewed { .. }) && span.from == Time::ZERO
+}
+
+/// Whether the span with this index is a pause.
+pub fn is_pause(trace: &Trace, span: usize) -> bool {
+    matches!(trace.spans[span].what, TraceSpanKind::Paused { .. })
 }

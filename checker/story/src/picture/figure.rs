@@ -12,7 +12,7 @@ use super::cycle::Cycle;
 use super::debugger::{self, Budget};
 use super::label::one_line;
 use super::layout::{Layout, layout, milliseconds};
-use super::moments::{Moments, is_violation, moments};
+use super::moments::{Moments, moments};
 use super::player_data::data;
 use super::sentences::timed_sentence;
 use super::states::{DiskEntry, States, states};
@@ -292,7 +292,7 @@ fn last_states(text: &mut String, trace: &Trace, moments: &Moments, states: &Sta
     let last = moments
         .rows
         .iter()
-        .position(|moment| is_violation(trace, moment))
+        .position(|moment| moment.what.is_violation(trace))
         .unwrap_or(moments.rows.len()) as i64;
     text.push_str("<details class=\"fl-last\"><summary>");
     text.push_str(match trace.violation {

@@ -3,6 +3,7 @@
 use std::fmt::Write;
 
 use formats::analysis::Analysis;
+use formats::list::first_items;
 use formats::trace::Trace;
 
 use super::callbacks::Disclosure;
@@ -113,10 +114,14 @@ fn document(
     }
     if !about.items.is_empty() {
         text.push_str("<ol>\n");
-        for item in &about.items {
+        let (listed, others) = first_items(&about.items);
+        for item in listed {
             let _ = writeln!(text, "<li>{}</li>", marked(&html(item)));
         }
         text.push_str("</ol>\n");
+        if others > 0 {
+            let _ = writeln!(text, "<p>… and {others} more</p>");
+        }
     }
     text.push_str("<footer><dl>\n");
     text.push_str(&checked);

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::label::one_line;
 use super::layout::Layout;
-use super::moments::{Moments, Place, is_violation};
+use super::moments::{Moments, Place};
 use super::pretty::pretty;
 use super::states::{DiskEntry, States, shortened};
 use super::style::Status;
@@ -68,7 +68,7 @@ pub fn data(trace: &Trace, moments: &Moments, layout: &Layout, states: States) -
         violation: moments
             .rows
             .iter()
-            .position(|moment| is_violation(trace, moment)),
+            .position(|moment| moment.what.is_violation(trace)),
         nodes: trace
             .nodes
             .iter()

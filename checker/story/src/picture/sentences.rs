@@ -5,7 +5,7 @@ use formats::trace::{EventKind, Fate, Trace};
 
 use super::label::{cut, message_label, node_name, one_line};
 use super::layout::{disk_words, exact_time, milliseconds};
-use super::moments::{Moment, MomentKind, edge};
+use super::moments::{Moment, MomentKind};
 
 /// The longest quotation, in columns.
 const QUOTED: usize = 160;
@@ -71,8 +71,10 @@ pub fn main_clause(trace: &Trace, moment: &Moment) -> String {
                 node_name(trace, call.node)
             )
         }
-        MomentKind::Begins(span) | MomentKind::Ends(span) => {
-            edge(trace, span, moment.what).sentence
+        MomentKind::Begins(_) | MomentKind::Ends(_) => {
+            let edge = moment.what.edge(trace);
+            edge.map(|edge| one_line(&edge.sentence))
+                .unwrap_or_default()
         }
     }
 }

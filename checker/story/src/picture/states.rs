@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use formats::trace::{EventKind, Trace, Write};
 use serde::Serialize;
 
-use super::faults::fault_style;
+use super::faults::is_pause;
 use super::moments::{MomentKind, Moments, Place};
 use super::pretty::pretty;
 use super::style::Status;
@@ -131,11 +131,11 @@ pub fn states(trace: &Trace, moments: &Moments) -> States {
         let node = moment.what.node(trace);
         if let MomentKind::Begins(span) | MomentKind::Ends(span) = moment.what
             && let Some(node) = node
-            && let Some(status) = fault_style(trace, &trace.spans[span]).status
+            && is_pause(trace, span)
             && current[node].0 != Status::Down
         {
             let begins = matches!(moment.what, MomentKind::Begins(_));
-            current[node].0 = if begins { status } else { Status::Up };
+            current[node].0 = if begins { Status::Paused } else { Status::Up };
         }
         let (first, last) = match moment.what {
             MomentKind::Event(event) => (event, event),

@@ -819,19 +819,18 @@ fn the_table_has_the_faults_rows_and_loops_of_the_timeline() {
     for (name, story) in recorded() {
         let trace = story.trace.unwrap();
         let timeline = Timeline::of(&trace).unwrap();
-        let mut steps = super::callbacks::listed(&timeline).to_vec();
-        steps.sort_unstable();
-        let loops = timeline.loops(&steps);
-        loops_seen += loops.len();
+        let rows = timeline.rows(super::callbacks::listed(&timeline).iter().copied());
 
         let mut expected = timeline.faults();
-        for step in steps {
-            let cells = timeline.cells(step);
+        for row in rows.rows {
+            let cells = timeline.cells(row.step);
             expected.push(cells.input);
             expected.extend(cells.effects.into_iter().map(|it| it.text));
-            let ended = loops.iter().find(|it| it.steps.last() == Some(&step));
-            expected.extend(ended.map(|it| it.words.clone()));
+            let repeats = row.in_loop.and_then(|own| own.repeats);
+            loops_seen += usize::from(repeats.is_some());
+            expected.extend(repeats);
         }
+        expected.extend((rows.later > 0).then(|| format!("⋮ {} later event", rows.later)));
 
         let page = page(&trace, &About::default());
         let (_, table) = page.split_once("<details class=\"fl-callbacks\"").unwrap();

@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::selection::Blame;
 use formats::trace::{EventKind, Fate, Trace, TraceSpanKind};
 
-use super::message_words::variant;
-use super::row::keys;
 use super::steps::{Input, Step, timers};
+use super::words::{keys, named, variant};
 
 /// A pattern in a failing run. It need not be the mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,14 +33,16 @@ pub fn cause(trace: &Trace, steps: &[Step], blame: &Blame) -> Option<Cause> {
         blame,
     };
     // With a crash, a partition or a pause, a node can have good reasons to ignore or wait.
-    match Vec::from_iter(trace.spans.iter().map(|span| &span.what))[..] {
+    let mut cause = match Vec::from_iter(trace.spans.iter().map(|span| &span.what))[..] {
         [] => run
             .twice()
             .or_else(|| run.ignored())
             .or_else(|| run.given_up()),
         [TraceSpanKind::Cut { .. }] => run.twice(),
         _ => run.unsynced(),
-    }
+    }?;
+    cause.words = named(trace, &cause.words);
+    Some(cause)
 }
 
 struct Run<'r> {

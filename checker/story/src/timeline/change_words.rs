@@ -2,13 +2,18 @@
 
 use super::changes::{Change, LONGEST, Shape, changes, elide};
 
+/// The usual limit for the entries of one collection.
+pub const ENTRIES: usize = 2 * LONGEST;
+
 /// Each difference between two `Debug` texts, in words.
 pub fn describe_changes(before: &str, after: &str) -> Vec<String> {
-    changes(before, after).iter().map(change).collect()
+    let all = changes(before, after);
+    all.iter().map(|it| change(it, ENTRIES)).collect()
 }
 
-/// `total 0 → 1`, `log gains x`, or `seen[1] = 0`.
-pub fn change(change: &Change) -> String {
+/// `total 0 → 1`, `log gains x`, or `seen[1] = 0`, with at most `longest` characters for the
+/// entries of one collection.
+pub fn change(change: &Change, longest: usize) -> String {
     let Shape::Tuple(parts) = &change.shape else {
         let path = if change.path.is_empty() {
             "state"
@@ -23,13 +28,13 @@ pub fn change(change: &Change) -> String {
     let groups = groups.map(|group| {
         let path = collection(&group[0]);
         let entries = group.iter().map(|part| {
-            let words = self::change(part);
+            let words = self::change(part, longest);
             let rest = words.strip_prefix(path).unwrap_or(&words);
             rest.trim_start().to_owned()
         });
         let others = entries.skip(1);
-        let words = [self::change(&group[0])].into_iter().chain(others);
-        elide(&Vec::from_iter(words).join(", "), 2 * LONGEST)
+        let words = [self::change(&group[0], longest)].into_iter().chain(others);
+        elide(&Vec::from_iter(words).join(", "), longest)
     });
     Vec::from_iter(groups).join("; ")
 }
@@ -75,11 +80,9 @@ fn what_happens(change: &Change) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::changes::changes;
-
     fn words(before: &str, after: &str) -> String {
         let [before, after] = [before, after].map(|value| format!("Node {{ seen: {value} }}"));
-        Vec::from_iter(changes(&before, &after).iter().map(super::change)).join(" | ")
+        super::describe_changes(&before, &after).join(" | ")
     }
 
     #[test]

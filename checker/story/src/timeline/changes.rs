@@ -68,7 +68,14 @@ impl fmt::Display for Change {
 /// What differs between the `Debug` texts of two states.
 pub fn changes(before: &str, after: &str) -> Vec<Change> {
     let mut found = Vec::new();
-    compare("", before, after, &mut found);
+    compare("", before, after, LONGEST, &mut found);
+    found
+}
+
+/// Like [`changes`], however long the values are.
+pub fn whole_changes(before: &str, after: &str) -> Vec<Change> {
+    let mut found = Vec::new();
+    compare("", before, after, usize::MAX, &mut found);
     found
 }
 
@@ -91,7 +98,7 @@ pub fn has_changes(before: &str, after: &str) -> bool {
         && pairs.clone().all(|(one, other)| one.0 == other.0);
     if !has_same_fields {
         let mut found = Vec::new();
-        compare_values("", &old, &new, &mut found);
+        compare_values("", &old, &new, LONGEST, &mut found);
         return !found.is_empty();
     }
 
@@ -117,8 +124,30 @@ pub fn fields(state: &str) -> Vec<(String, &str)> {
     }
 }
 
+/// The fields of a state that these changes left as they were, even inside a struct that they
+/// changed. Empty ones and handles of calls come last.
+pub fn unchanged(state: &str, changes: &[Change]) -> Vec<String> {
+    let mut all = Vec::new();
+    for (name, value) in fields(state) {
+        if changes
+            .iter()
+            .any(|it| it.field == name || it.field.is_empty())
+        {
+            all.extend(unchanged_inside(&name, value, changes));
+        } else {
+            let label = if name.is_empty() { "state" } else { &name };
+            all.push(format!(
+                "{label}={}",
+                plain(&Value::of(value).detailed(&name))
+            ));
+        }
+    }
+    all.order_by_key(|it| it.ends_with("=[]") || it.ends_with("={}") || it.contains("Call("));
+    all
+}
+
 /// The paths and values of the fields that stayed the same inside those structs of a value that have one of these changes.
-pub fn unchanged_inside(path: &str, value: &str, changes: &[Change]) -> Vec<String> {
+fn unchanged_inside(path: &str, value: &str, changes: &[Change]) -> Vec<String> {
     let rests =
         |path: &str| Vec::from_iter(changes.iter().filter_map(|it| it.path.strip_prefix(path)));
     let has_change_inside = |path: &str| rests(path).iter().any(|it| it.starts_with(['.', '[']));
@@ -138,7 +167,7 @@ pub fn unchanged_inside(path: &str, value: &str, changes: &[Change]) -> Vec<Stri
         if has_change_inside(&path) {
             found.extend(unchanged_inside(&path, part.text, changes));
         } else if is_struct && !rests(&path).contains(&"") {
-            found.push(format!("{path}={}", text(part, &key_of(key))));
+            found.push(format!("{path}={}", text(part, &key_of(key), LONGEST)));
         }
     }
     found
@@ -176,12 +205,13 @@ fn key_of(key: &Option<Value<'_>>) -> String {
 }
 
 /// A value in few characters. A long one keeps its end, where logs and lists have their news.
-fn text(value: &Value<'_>, field: &str) -> String {
+fn text(value: &Value<'_>, field: &str, longest: usize) -> String {
     let value = &Value::of(value.text);
     let text = plain(&value.detailed(field));
-    match text.len() > LONGEST {
-        true => elide(&text, LONGEST) + &length(value),
-        false => text,
+    if text.len() > longest {
+        elide(&text, longest) + &length(value)
+    } else {
+        text
     }
 }
 
@@ -278,21 +308,33 @@ fn change(path: &str, values: [Option<String>; 2], goes_back: bool) -> Change {
     }
 }
 
-fn compare(path: &str, before: &str, after: &str, found: &mut Vec<Change>) {
+fn compare(path: &str, before: &str, after: &str, longest: usize, found: &mut Vec<Change>) {
     if before != after {
-        compare_values(path, &Value::shallow(before), &Value::shallow(after), found);
+        compare_values(
+            path,
+            &Value::shallow(before),
+            &Value::shallow(after),
+            longest,
+            found,
+        );
     }
 }
 
-fn compare_values(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Change>) {
+fn compare_values(
+    path: &str,
+    before: &Value<'_>,
+    after: &Value<'_>,
+    longest: usize,
+    found: &mut Vec<Change>,
+) {
     let is_alike = are_alike(before, after);
     let is_collection = is_alike && is_collection(before);
     if is_alike && has_keys(before) && has_keys(after) {
-        return by_key(path, before, after, found);
+        return by_key(path, before, after, longest, found);
     } else if let (Some(one), [(None, other)]) = (wrapped(before), &after.parts[..])
         && is_alike
     {
-        return compare(path, one, other.text, found);
+        return compare(path, one, other.text, longest, found);
     }
     // No `Debug` text of this size becomes a short value, and it takes long to find that out.
     let is_long = before.text.len().max(after.text.len()) > 10 * SHORT;
@@ -305,15 +347,15 @@ fn compare_values(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut
                 .chain(&before.parts)
                 .any(|(key, _)| key.is_some()))
     {
-        return by_element(path, before, after, found);
+        return by_element(path, before, after, longest, found);
     }
     let is_short = |value| plain(&term(value)).len() <= SHORT;
     if is_collection && !(is_short(before) && is_short(after)) {
-        return by_element(path, before, after, found);
+        return by_element(path, before, after, longest, found);
     }
 
     let field = path.rsplit('.').next().unwrap_or_default();
-    let (old, new) = (text(before, field), text(after, field));
+    let (old, new) = (text(before, field, longest), text(after, field, longest));
     let goes_back = match is_collection {
         true => {
             before.parts.iter().any(|part| !after.parts.contains(part))
@@ -323,7 +365,7 @@ fn compare_values(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut
     };
     let is_tuple = is_alike && before.bracket == Some('(');
     let shape = if is_tuple && old.len().max(new.len()) > SHORT {
-        shape_of_tuple(path, before, after)
+        shape_of_tuple(path, before, after, longest)
     } else {
         Shape::Plain
     };
@@ -335,7 +377,7 @@ fn compare_values(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut
 
 /// A tuple is taken apart only if that leaves out some entries of a collection. Its parts have no
 /// names, so it is otherwise easier to read whole.
-fn shape_of_tuple(path: &str, before: &Value<'_>, after: &Value<'_>) -> Shape {
+fn shape_of_tuple(path: &str, before: &Value<'_>, after: &Value<'_>, longest: usize) -> Shape {
     if before.parts.len() != after.parts.len() || !after.text.contains(['[', '{']) {
         return Shape::Plain;
     }
@@ -347,7 +389,7 @@ fn shape_of_tuple(path: &str, before: &Value<'_>, after: &Value<'_>) -> Shape {
             1 => tuple.to_owned(),
             _ => format!("{tuple}.{index}"),
         };
-        compare(&path, one.1.text, other.1.text, &mut parts);
+        compare(&path, one.1.text, other.1.text, longest, &mut parts);
     }
 
     let is_in_collection = |part: &Change| {
@@ -367,7 +409,13 @@ fn numbers(text: &str) -> Vec<u64> {
 }
 
 /// Compares two structs or two maps.
-fn by_key(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Change>) {
+fn by_key(
+    path: &str,
+    before: &Value<'_>,
+    after: &Value<'_>,
+    longest: usize,
+    found: &mut Vec<Change>,
+) {
     let (old, new) = differing(&before.parts, &after.parts).1;
     let (mut gone, mut added) = (Vec::new(), Vec::new());
     let [old_values, new_values] =
@@ -382,7 +430,7 @@ fn by_key(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Cha
                     (_, "") => key_of(key),
                     _ => format!("{path}.{}", key_of(key)),
                 };
-                compare(&path, value.text, other.text, found);
+                compare(&path, value.text, other.text, longest, found);
             }
         }
     }
@@ -390,11 +438,17 @@ fn by_key(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Cha
         new.iter()
             .filter(|part| !old_values.contains_key(&texts(part).0)),
     );
-    gone_and_added(path, &gone, &added, found);
+    gone_and_added(path, &gone, &added, longest, found);
 }
 
 /// Compares two lists or two sets.
-fn by_element(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec<Change>) {
+fn by_element(
+    path: &str,
+    before: &Value<'_>,
+    after: &Value<'_>,
+    longest: usize,
+    found: &mut Vec<Change>,
+) {
     let (first, (old, new)) = differing(&before.parts, &after.parts);
     let is_list = before.bracket == Some('[');
     let is_shifted = old.len() > 1
@@ -405,28 +459,28 @@ fn by_element(path: &str, before: &Value<'_>, after: &Value<'_>, found: &mut Vec
     if is_list && old.len() == new.len() && (old.len() == 1 || old.len() <= SHORT && !is_shifted) {
         for (index, ((_, one), (_, other))) in (first..).zip(old.iter().zip(new)) {
             let (path, earlier) = (format!("{path}[{index}]"), found.len());
-            compare(&path, one.text, other.text, found);
+            compare(&path, one.text, other.text, longest, found);
             // An element with several new fields has been replaced.
             if found.len() > earlier + 1 {
                 found.truncate(earlier);
                 push(
                     found,
                     &path,
-                    [one, other].map(|value| Some(text(value, ""))),
+                    [one, other].map(|value| Some(text(value, "", longest))),
                     true,
                 );
             }
         }
     } else if is_list && !is_shifted && !old.is_empty() && !new.is_empty() {
-        let values = [old, new].map(|parts| Some(listed(&Vec::from_iter(parts))));
+        let values = [old, new].map(|parts| Some(listed(&Vec::from_iter(parts), longest)));
         push(found, &format!("{path}[{first}..]"), values, true);
     } else if is_list && old.is_empty() && !new.is_empty() && first < before.parts.len() {
         // Without its place, an insertion would look like an append.
         let place = format!("{path}[{first}..{}]", first + new.len());
-        gone_and_added(&place, &[], &Vec::from_iter(new), found);
+        gone_and_added(&place, &[], &Vec::from_iter(new), longest, found);
     } else {
         let (gone, added) = (without(old, new), without(new, old));
-        gone_and_added(path, &gone, &added, found);
+        gone_and_added(path, &gone, &added, longest, found);
     }
 }
 
@@ -465,7 +519,13 @@ fn differing<'p, 'a>(
     )
 }
 
-fn gone_and_added(path: &str, gone: &[&Part<'_>], added: &[&Part<'_>], found: &mut Vec<Change>) {
+fn gone_and_added(
+    path: &str,
+    gone: &[&Part<'_>],
+    added: &[&Part<'_>],
+    longest: usize,
+    found: &mut Vec<Change>,
+) {
     let shape = |parts: &[&Part<'_>]| match parts {
         [(Some(key), _)] => Shape::Entry {
             key: plain(&term(key)),
@@ -476,23 +536,23 @@ fn gone_and_added(path: &str, gone: &[&Part<'_>], added: &[&Part<'_>], found: &m
     if !gone.is_empty() {
         found.push(Change {
             shape: shape(gone),
-            ..change(path, [Some(listed(gone)), None], true)
+            ..change(path, [Some(listed(gone, longest)), None], true)
         });
     }
     if !added.is_empty() {
         found.push(Change {
             shape: shape(added),
-            ..change(path, [None, Some(listed(added))], false)
+            ..change(path, [None, Some(listed(added, longest))], false)
         });
     }
 }
 
-fn listed(parts: &[&Part<'_>]) -> String {
+fn listed(parts: &[&Part<'_>], longest: usize) -> String {
     // The middle of a long list is left out anyway.
     let ends = parts
         .iter()
         .enumerate()
-        .filter(|(index, _)| *index.min(&(parts.len() - 1 - index)) < LONGEST / 4);
+        .filter(|(index, _)| *index.min(&(parts.len() - 1 - index)) < longest / 4);
     let detailed = |value: &Value<'_>| Value::of(value.text).detailed("");
     let words = ends.map(|(_, (key, value))| match key {
         Some(key) => format!("{}={}", term(key), detailed(value)),
@@ -500,8 +560,8 @@ fn listed(parts: &[&Part<'_>]) -> String {
     });
     let all = plain(&words.collect::<Vec<_>>().join(", "));
     match parts.len() {
-        1 => elide(&all, LONGEST),
-        _ if all.len() <= LONGEST => format!("[{all}]"),
-        count => format!("[{}] ({count} in all)", elide(&all, LONGEST)),
+        1 => elide(&all, longest),
+        _ if all.len() <= longest => format!("[{all}]"),
+        count => format!("[{}] ({count} in all)", elide(&all, longest)),
     }
 }

@@ -6,13 +6,12 @@ use formats::Time;
 use formats::analysis::CallSite;
 use formats::label::Value;
 
-use super::Timeline;
-use super::cells::Notation;
-use super::change_words::change;
 use super::changes::{fields, plain};
-use super::message_words::{variant, whole_words, words};
-use super::row::named;
-use super::steps::{Input, Step};
+use super::input_words::{arrival, node_name};
+use super::narrator::{Narrator, Notation};
+use super::steps::{Input, Step, Steps};
+use super::why::source;
+use super::words::{named, variant, whole_words};
 
 /// A step in full.
 #[derive(Clone, Debug)]
@@ -61,139 +60,103 @@ pub struct Field {
 }
 
 /// The steps that change each field of each node. Those that set a whole state are under the empty name.
-pub type Writers = BTreeMap<(Option<usize>, String), Vec<usize>>;
+pub struct Writers(BTreeMap<(Option<usize>, String), Vec<usize>>);
 
-fn writers(steps: &[Step]) -> Writers {
-    let mut writers = Writers::new();
-    for (index, step) in steps.iter().enumerate() {
-        let start = (step.input == Input::Start).then(String::new);
-        for field in step.changes.iter().map(|it| it.field.clone()).chain(start) {
-            writers.entry((step.node, field)).or_default().push(index);
-        }
-    }
-    writers
-}
-
-impl Timeline<'_> {
-    /// A step in full.
-    pub fn details(&self, index: usize) -> Details {
-        let (trace, step, row) = (&self.trace, &self.steps[index], self.row(index));
-        let output = self.output(step, &row, Notation::Words);
-        let mut input = if step.is_fault() {
-            self.input(step)
-        } else {
-            row.input
-        };
-        let last_change = || self.last_change(index);
-        let (handler, source) = match &step.input {
-            Input::Message(message) => {
-                let message = &trace.messages[*message];
-                input = input.replacen(
-                    &named(trace, &words(message)),
-                    &named(trace, &whole_words(message)),
-                    1,
-                );
-                (Some(("on_message", &*message.label)), step.source)
+impl Writers {
+    pub fn of(steps: &[Step]) -> Writers {
+        let mut writers: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (index, step) in steps.iter().enumerate() {
+            let start = (step.input == Input::Start).then(String::new);
+            for field in step.changes.iter().map(|it| it.field.clone()).chain(start) {
+                writers.entry((step.node, field)).or_default().push(index);
             }
-            Input::Disconnect(_) => (Some(("on_disconnect", "")), last_change()),
-            Input::Timer(timer) => (Some(("on_timer", &**timer)), step.source),
-            Input::Call(call) => (
-                Some(("on_request", &*trace.calls[*call].request)),
-                last_change(),
-            ),
-            Input::Start | Input::Restart => (Some(("on_start", "")), last_change()),
-            Input::Crash(_) | Input::Fault(_) => (None, last_change()),
-        };
-        let sites = self
-            .call_sites
-            .iter()
-            .filter(|site| self.callbacks.get(site.callback) == Some(&index));
-        Details {
-            at: step.at,
-            event: step.event,
-            node: row.node,
-            input,
-            changes: step
-                .changes
-                .iter()
-                .map(|it| named(trace, &change(it)))
-                .collect(),
-            output: self
-                .statements(index)
-                .into_iter()
-                .chain(output.into_iter().map(|it| it.text))
-                .collect(),
-            printed: row.printed,
-            call_sites: self.statement_sites(index).chain(sites.cloned()).collect(),
-            handler: handler.map(|(method, input)| (method, variant(input).to_owned())),
-            source,
-            is_wrong: row.is_wrong,
-            is_suspect: self.is_marked(index),
-            is_crash: matches!(step.input, Input::Crash(_)),
         }
+        Writers(writers)
     }
 
     /// The fields of a step's node afterward. There are none if a long run leaves them out.
-    pub fn fields(&self, index: usize) -> Vec<Field> {
-        let step = &self.steps[index];
+    pub fn fields(&self, steps: &Steps<'_>, index: usize) -> Vec<Field> {
+        let step = &steps[index];
         let state = if step.is_whole || !step.follows_gap {
             &step.state
         } else {
             ""
         };
-        let writers = self.writers.get_or_init(|| writers(&self.steps));
         let field = |(name, text): (String, &str)| {
             let changes = |step: &Step| {
                 step.changes
                     .iter()
                     .any(|it| it.field == name || it.field.is_empty())
             };
-            let writers = writers
+            let writers = self
+                .0
                 .get(&(step.node, name.clone()))
                 .into_iter()
-                .chain(writers.get(&(step.node, String::new())));
+                .chain(self.0.get(&(step.node, String::new())));
             let last = writers
                 .filter_map(|all| all[..all.partition_point(|it| *it < index)].last().copied())
                 .max();
             // A step that a long run leaves out may have changed it since.
             let is_current = |writer: &usize| {
-                changes(step) || fields(&self.steps[*writer].state).contains(&(name.clone(), text))
+                changes(step) || fields(&steps[*writer].state).contains(&(name.clone(), text))
             };
             Field {
                 is_changed: changes(step),
-                name: named(&self.trace, if name.is_empty() { "state" } else { &name }),
-                value: named(&self.trace, &plain(&Value::of(text).detailed(&name))),
+                name: named(&steps.trace, if name.is_empty() { "state" } else { &name }),
+                value: named(&steps.trace, &plain(&Value::of(text).detailed(&name))),
                 writer: last.filter(is_current),
             }
         };
         fields(state).into_iter().map(field).collect()
     }
+}
 
-    /// The earlier steps of a step's node, from the latest.
-    pub(super) fn before(&self, index: usize) -> impl Iterator<Item = (usize, &Step)> {
-        let node = self.steps[index].node;
-        self.steps[..index]
-            .iter()
-            .enumerate()
-            .rev()
-            .filter(move |(_, it)| node.is_none() || it.node == node)
-    }
-
-    /// The step that sent the message which a step handles, if it is recorded.
-    pub(super) fn sender(&self, index: usize) -> Option<usize> {
-        let step = &self.steps[index];
-        let Input::Message(message) = step.input else {
-            return None;
+impl Details {
+    pub(super) fn of(narrator: Narrator<'_>, call_sites: &[CallSite], index: usize) -> Details {
+        let Narrator { steps, marks, .. } = narrator;
+        let (trace, step) = (&steps.trace, &steps[index]);
+        let input = match step.input {
+            Input::Message(received) => {
+                let words = whole_words(&trace.messages[received]);
+                named(trace, &arrival(trace, step, received, &words))
+            }
+            _ => narrator.input(step),
         };
-        let sent = self.trace.messages[message].sent;
-        step.source
-            .filter(|source| *source < index && self.steps[*source].at == sent)
-    }
+        let handler = match &step.input {
+            Input::Message(message) => Some(("on_message", &*trace.messages[*message].label)),
+            Input::Disconnect(_) => Some(("on_disconnect", "")),
+            Input::Timer(timer) => Some(("on_timer", &**timer)),
+            Input::Call(call) => Some(("on_request", &*trace.calls[*call].request)),
+            Input::Start | Input::Restart => Some(("on_start", "")),
+            Input::Crash(_) | Input::Fault(_) => None,
+        };
 
-    /// The last earlier step that changed a step's node.
-    pub(super) fn last_change(&self, index: usize) -> Option<usize> {
-        self.before(index)
-            .find(|(_, it)| it.has_changed())
-            .map(|(index, _)| index)
+        let mut output = Vec::from_iter(marks.statements(index).map(|made| made.words.clone()));
+        output.extend(
+            narrator
+                .output(step, Notation::Words)
+                .into_iter()
+                .map(|it| it.text),
+        );
+        let asserted = marks.statements(index).map(|made| &made.site);
+        let is_own = |site: &&CallSite| steps.of_callback(site.callback) == Some(index);
+        Details {
+            at: step.at,
+            event: step.event,
+            node: node_name(trace, step),
+            input,
+            changes: narrator.all_changes(step),
+            output,
+            printed: narrator.printed(step),
+            call_sites: asserted
+                .chain(call_sites.iter().filter(is_own))
+                .cloned()
+                .collect(),
+            handler: handler.map(|(method, input)| (method, variant(input).to_owned())),
+            source: source(steps, index),
+            is_wrong: narrator.focus.wrong == Some(index),
+            is_suspect: marks.steps.contains(&index),
+            is_crash: matches!(step.input, Input::Crash(_)),
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use formats::trace::{EventKind, Write};
 
-use super::suspect_tests::Run;
+use super::marks_tests::Run;
 use super::tests::text;
 use super::*;
 
@@ -10,7 +10,7 @@ use super::*;
 fn tight_table(run: &Run) -> String {
     let timeline = run.timeline();
     let lines = Table::of_short_run(&timeline, 80, 0).lines(&timeline);
-    text(lines.into_iter().map(Line::from).collect())
+    text(lines)
 }
 
 fn stores(run: &mut Run, key: &str) {

@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 
 use formats::label::Value;
 
-use super::Timeline;
-use super::cells::short_ids;
 use super::changes::{elide, fields, plain};
-use super::row::named;
-use super::steps::{Input, timers};
-use super::why::{keys_in, values};
+use super::focus::Focus;
+use super::steps::{Input, Steps, timers};
+use super::words::{keys_in, named, short_ids, values};
+use crate::text::count;
 
 /// The state of this many nodes is shown, or of fewer if it takes this many characters.
 const NODES: usize = 5;
@@ -21,69 +20,71 @@ const TIMERS: usize = 120;
 /// A collection keeps as many entries as have this much `Debug` text, and at least one.
 const COLLECTION: usize = 200;
 
-impl Timeline<'_> {
-    /// The names and the last states of some nodes: those that the failure names, those that an
-    /// unanswered call has reached, and then their peers.
-    pub fn states(&self) -> Vec<(String, String)> {
-        let reached = self.steps_of_waiting_call().into_iter().rev();
-        let (idle, active): (Vec<_>, Vec<_>) = reached
-            .map(|step| &self.steps[step])
-            .partition(|step| step.is_idle());
-        let mut nodes = self.blame.nodes.clone();
-        nodes.extend(active.iter().chain(&idle).filter_map(|step| step.node));
-        nodes.extend(self.connected_nodes());
-        let mut seen = BTreeSet::new();
-        nodes.retain(|node| seen.insert(*node));
+/// The names and the last states of some nodes: those that the failure names, those that an
+/// unanswered call has reached, and then their peers.
+pub fn states(steps: &Steps<'_>, focus: &Focus) -> Vec<String> {
+    let reached = focus.waiting.iter().rev();
+    let (idle, active): (Vec<_>, Vec<_>) = reached
+        .map(|step| &steps[*step])
+        .partition(|step| step.is_idle());
+    let mut nodes = focus.nodes.clone();
+    nodes.extend(active.iter().chain(&idle).filter_map(|step| step.node));
+    nodes.extend(&focus.connected);
+    let mut seen = BTreeSet::new();
+    nodes.retain(|node| seen.insert(*node));
 
-        let (mut states, mut length) = (Vec::new(), 0);
-        for node in nodes.into_iter().take(NODES) {
-            if length < ENOUGH
-                && let Some(state) = self.last_state(node)
-            {
-                length += state.len();
-                states.push((named(&self.trace, &self.trace.nodes[node]), state));
-            }
+    let (mut states, mut length) = (Vec::new(), 0);
+    for node in nodes.iter().copied().take(NODES) {
+        if length < ENOUGH
+            && let Some(state) = last_state(steps, focus, node)
+        {
+            length += state.len();
+            let name = named(&steps.trace, &steps.trace.nodes[node]);
+            states.push(format!("{name}: {state}"));
         }
-        states
+    }
+    let others = nodes.len() - states.len();
+    if others > 0 && !states.is_empty() {
+        states.push(format!("{}: not shown", count(others as u64, "other node")));
+    }
+    states
+}
+
+/// The fields and the running timers of a node, as far as they are recorded.
+fn last_state(steps: &Steps<'_>, focus: &Focus, node: usize) -> Option<String> {
+    let (trace, steps) = (&steps.trace, steps.recorded());
+    let last = steps
+        .iter()
+        .rfind(|step| step.node == Some(node) && !step.state.is_empty())?;
+    if let Input::Crash(_) = last.input {
+        return Some("is down".to_owned());
+    }
+    if !last.is_whole {
+        return None;
     }
 
-    /// The fields and the running timers of a node, as far as they are recorded.
-    fn last_state(&self, node: usize) -> Option<String> {
-        let end = self.wrong.map_or(usize::MAX, |wrong| wrong + 1);
-        let steps = &self.steps[..end.min(self.recorded)];
-        let last = steps
-            .iter()
-            .rfind(|step| step.node == Some(node) && !step.state.is_empty())?;
-        if let Input::Crash(_) = last.input {
-            return Some("is down".to_owned());
+    let request = focus
+        .failed_call
+        .map_or("", |call| &trace.calls[call].request);
+    let keys = keys_in(trace, request);
+    let fields = fields(&last.state).into_iter().map(|(name, text)| {
+        let mut value = Value::of(text);
+        shorten_collections(&mut value, &keys);
+        let value = elide(&plain(&value.detailed(&name)), FIELD);
+        if name.is_empty() {
+            value
+        } else {
+            format!("{name}={value}")
         }
-        if !last.is_whole {
-            return None;
-        }
+    });
+    let mut state = elide(&Vec::from_iter(fields).join(" "), STATE);
 
-        let request = self
-            .failed_call
-            .map_or("", |call| &self.trace.calls[call].request);
-        let keys = keys_in(&self.trace, request);
-        let fields = fields(&last.state).into_iter().map(|(name, text)| {
-            let mut value = Value::of(text);
-            shorten_collections(&mut value, &keys);
-            let value = elide(&plain(&value.detailed(&name)), FIELD);
-            if name.is_empty() {
-                value
-            } else {
-                format!("{name}={value}")
-            }
-        });
-        let mut state = elide(&Vec::from_iter(fields).join(" "), STATE);
-
-        match timers(steps, node).map(Vec::from_iter) {
-            Some(running) if running.is_empty() => state += "; no timer is running",
-            Some(running) => state += &format!("; timers: {}", elide(&running.join(", "), TIMERS)),
-            None => {}
-        }
-        Some(short_ids(&named(&self.trace, &state)))
+    match timers(steps, node).map(Vec::from_iter) {
+        Some(running) if running.is_empty() => state += "; no timer is running",
+        Some(running) => state += &format!("; timers: {}", elide(&running.join(", "), TIMERS)),
+        None => {}
     }
+    Some(short_ids(&named(trace, &state)))
 }
 
 /// Replaces entries of long lists, sets and maps with `…`. Those that name one of the keys are

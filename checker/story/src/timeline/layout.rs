@@ -4,11 +4,13 @@
 //! The first effects to be omitted are timers, handles of calls, and disk writes that no crash
 //! follows.
 
-use formats::order::OrderBy;
+use std::fmt;
+
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::Row;
-use super::cells::{Cells, Effect, Priority, Style};
+use super::narrator::{Cells, Effect, Priority, Style, by_priority};
+use super::steps::Steps;
+use super::words::milliseconds;
 use crate::text::fit;
 
 /// A line, as pieces of text with their styles.
@@ -71,9 +73,12 @@ const FORMS: [Form; 7] = [
 
 impl Columns {
     /// The columns in which the most of these rows have their effects beside their input.
-    pub fn new(width: usize, latest: &str, names: &[String], rows: &[Cells]) -> Columns {
-        let time = latest.len().max("99.9".len());
-        let node = names
+    pub fn new(steps: &Steps<'_>, width: usize, rows: &[Cells]) -> Columns {
+        let latest = steps.recorded().last().map(|step| milliseconds(step.at));
+        let time = latest.unwrap_or_default().len().max("99.9".len());
+        let node = steps
+            .trace
+            .nodes
             .iter()
             .map(|name| name.width())
             .max()
@@ -135,7 +140,7 @@ impl Columns {
     }
 
     /// A row with as many effects as fit into `height` lines. It takes more if its input and one effect need them.
-    pub fn lines(&self, row: &Cells, mark: char, height: usize) -> Vec<StyledLine> {
+    pub fn lines(&self, row: &Cells, mark: Mark, height: usize) -> Vec<StyledLine> {
         // The first line of unchanged fields matters more than routine effects, and the others less.
         let spare = |least| height.saturating_sub(self.height(row, least));
         let fields = match spare(Priority::Ordinary) {
@@ -152,17 +157,17 @@ impl Columns {
     }
 
     /// Puts the mark, the time and the node of a row before these lines.
-    pub fn with_margin(&self, row: &Cells, mark: char, body: Vec<StyledLine>) -> Vec<StyledLine> {
+    pub fn with_margin(&self, row: &Cells, mark: Mark, body: Vec<StyledLine>) -> Vec<StyledLine> {
         let mark_style = match row.style {
             Style::Wrong | Style::Suspect => row.style,
             _ => Style::Faint,
         };
         let mut margin = vec![
-            (mark_style, format!(" {mark} {:>1$} ", row.time, self.time)),
+            (mark_style, format!("{mark} {:>1$} ", row.time, self.time)),
             (Style::Node, fit(&row.node, self.node) + "  "),
         ];
-        let below = match mark {
-            '┌' | '│' => self.margin('│'),
+        let below = match mark.sign {
+            Some('┌' | '│') => self.margin('│'),
             _ => self.margin(' '),
         };
         let lines = body
@@ -313,24 +318,36 @@ impl Packing {
     }
 }
 
-/// The indices of effects, from the most important.
-fn by_priority(effects: &[Effect]) -> Vec<usize> {
-    let mut indices = Vec::from_iter(0..effects.len());
-    indices.order_by_key(|index| effects[*index].priority);
-    indices
-}
-
 pub fn width(line: &[(Style, String)]) -> usize {
     line.iter().map(|(_, text)| text.width()).sum()
 }
 
-/// The sign in the margin of a row that is not part of a loop.
-pub fn mark(style: Style, follows_gap: bool) -> char {
-    match style {
-        Style::Wrong => '✗',
-        Style::Suspect => '!',
-        _ if follows_gap => '⋮',
-        _ => ' ',
+/// The first two columns of a row. The sign for a gap takes the first if the second is in use.
+#[derive(Clone, Copy, Default)]
+pub struct Mark {
+    pub sign: Option<char>,
+    pub follows_gap: bool,
+}
+
+impl Mark {
+    /// The mark of a row in this style. An ordinary row gets the sign `otherwise`.
+    pub fn of(style: Style, otherwise: Option<char>, follows_gap: bool) -> Mark {
+        let sign = match style {
+            Style::Wrong => Some('✗'),
+            Style::Suspect => Some('!'),
+            _ => otherwise,
+        };
+        Mark { sign, follows_gap }
+    }
+}
+
+impl fmt::Display for Mark {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let gap = if self.follows_gap { '⋮' } else { ' ' };
+        match self.sign {
+            Some(sign) => write!(f, "{gap}{sign}"),
+            None => write!(f, " {gap}"),
+        }
     }
 }
 
@@ -362,68 +379,4 @@ pub fn hanging(mut text: &str, room: usize) -> Vec<String> {
     }
     lines.push(format!("{indent}{text}"));
     lines
-}
-
-/// How much room each row has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Density {
-    /// As many lines as it needs.
-    Roomy,
-    /// Two lines.
-    Tight,
-}
-
-/// A line of a timeline, in one color.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
-    /// Its text.
-    pub text: String,
-    /// What it is part of.
-    pub tone: Tone,
-}
-
-/// What a line is part of, for its color.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tone {
-    /// An ordinary callback.
-    Plain,
-    /// A fault.
-    Fault,
-    /// The callback in which the promise broke.
-    Wrong,
-    /// What the reader's code printed.
-    Printed,
-}
-
-impl From<StyledLine> for Line {
-    fn from(line: StyledLine) -> Line {
-        let tone = line.iter().find_map(|(style, _)| match style {
-            Style::Wrong => Some(Tone::Wrong),
-            Style::Fault => Some(Tone::Fault),
-            Style::Printed => Some(Tone::Printed),
-            _ => None,
-        });
-        let text = String::from_iter(line.into_iter().map(|(_, text)| text));
-        Line {
-            text: text.trim_end().to_owned(),
-            tone: tone.unwrap_or(Tone::Plain),
-        }
-    }
-}
-
-/// The rows in lines of at most `width` columns. A [`Table`](super::Table) sets them better, because it knows their run.
-pub fn lines(rows: &[Row], width: usize, density: Density) -> Vec<Line> {
-    let cells = Vec::from_iter(rows.iter().map(Cells::of_row));
-    let names = Vec::from_iter(rows.iter().map(|row| row.node.clone()));
-    let latest = cells.last().map_or("", |row| &row.time);
-    let columns = Columns::new(width, latest, &names, &cells);
-    let height = match density {
-        Density::Roomy => usize::MAX,
-        Density::Tight => 2,
-    };
-    let lines = rows
-        .iter()
-        .zip(&cells)
-        .flat_map(|(row, cells)| columns.lines(cells, mark(cells.style, row.follows_gap), height));
-    lines.map(Line::from).collect()
 }

@@ -1,19 +1,16 @@
 //! Finds the steps that a node repeats while nothing else changes it, such as polls and retries.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use formats::trace::{Fate, Trace};
 
-use super::Timeline;
-use super::cells::{fate, milliseconds};
-use super::steps::{Input, Step};
+use super::steps::{Input, Step, Steps};
+use super::words::{fate, milliseconds, variant};
 
 /// Fewer rounds than this are not a loop.
 const ROUNDS: usize = 4;
 
 /// Adjacent rows of a table that repeat together, and stand for their repetitions.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Loop {
     /// Their steps.
     pub steps: Vec<usize>,
@@ -23,15 +20,16 @@ pub struct Loop {
 
 /// The steps of a run, grouped with their repetitions.
 #[derive(Default)]
-pub struct Repetitions {
+pub struct Loops {
     /// For each step, the index of its group.
     group_of: Vec<usize>,
     groups: Vec<Vec<usize>>,
 }
 
-impl Repetitions {
-    pub fn of(trace: &Trace, steps: &[Step]) -> Repetitions {
-        let mut all = Repetitions::default();
+impl Loops {
+    pub fn of(steps: &Steps<'_>) -> Loops {
+        let trace = &steps.trace;
+        let mut all = Loops::default();
         // For each node, the groups that can still grow.
         let mut open: BTreeMap<_, BTreeMap<_, Vec<usize>>> = BTreeMap::new();
         for (index, step) in steps.iter().enumerate() {
@@ -72,6 +70,51 @@ impl Repetitions {
     /// The first round of a step's loop, or else the step.
     pub fn first(&self, step: usize) -> usize {
         self.rounds(step).first().copied().unwrap_or(step)
+    }
+
+    /// The rounds of a step's loop that follow it.
+    pub fn later_rounds(&self, step: usize) -> &[usize] {
+        let rounds = self.rounds(step);
+        &rounds[rounds.partition_point(|round| *round <= step)..]
+    }
+
+    /// The loops in a table of the `chosen` steps, which are in order.
+    pub fn among(&self, steps: &[Step], chosen: &[usize]) -> Vec<Loop> {
+        let repeats = |step: usize| {
+            let later = self.later_rounds(step);
+            later.len() + 1 >= ROUNDS && chosen.binary_search(&later[0]).is_err()
+        };
+        let count = |step: usize| self.later_rounds(step).len();
+        let is_linked = |one: &usize, next: &usize| {
+            repeats(*one) && repeats(*next) && count(*one) == count(*next)
+        };
+
+        let blocks = chosen.chunk_by(is_linked).filter(|block| repeats(block[0]));
+        let loops = blocks.map(|block| Loop {
+            steps: block.to_vec(),
+            words: self.words(steps, block),
+        });
+        loops.collect()
+    }
+
+    fn words(&self, steps: &[Step], block: &[usize]) -> String {
+        let rounds = self.later_rounds(block[block.len() - 1]);
+        let last = rounds[rounds.len() - 1];
+        let is_cut = steps[block[0]..=last].iter().any(|step| step.follows_gap);
+        let least = if is_cut { "at least " } else { "" };
+
+        let has_other_timers = block.iter().any(|&step| {
+            let mut rounds = self.later_rounds(step).iter();
+            rounds.any(|round| steps[*round].timers != steps[step].timers)
+        });
+        let how = if has_other_timers {
+            " with other timers"
+        } else {
+            ""
+        };
+
+        let (times, until) = (rounds.len(), milliseconds(steps[last].at));
+        format!("repeats {least}{times} times{how}, until {until} ms")
     }
 }
 
@@ -115,46 +158,32 @@ pub fn input_and_output(trace: &Trace, step: &Step) -> String {
     parts.join("\n") + "\n\n"
 }
 
-impl Timeline<'_> {
-    /// The loops in a table of these steps, which are in order.
-    pub fn loops(&self, steps: &[usize]) -> Vec<Loop> {
-        let later = |step: usize| {
-            let rounds = self.repetitions.rounds(step);
-            &rounds[rounds.partition_point(|it| *it <= step)..]
-        };
-        let repeats = |step: usize| {
-            later(step).len() + 1 >= ROUNDS
-                && self.wrong != Some(step)
-                && steps.binary_search(&later(step)[0]).is_err()
-        };
-        let is_linked = |one: &usize, next: &usize| {
-            repeats(*one) && repeats(*next) && later(*one).len() == later(*next).len()
-        };
-
-        let blocks = steps.chunk_by(is_linked).filter(|block| repeats(block[0]));
-        let loops = blocks.map(|block| {
-            let rounds = later(block[block.len() - 1]);
-            let last = rounds[rounds.len() - 1];
-            let is_cut = self.steps[block[0]..=last].iter().any(|it| it.follows_gap);
-            let least = if is_cut { "at least " } else { "" };
-            let until = milliseconds(self.steps[last].at);
-            let has_other_timers = block.iter().any(|&step| {
-                let mut rounds = later(step).iter();
-                rounds.any(|round| self.steps[*round].timers != self.steps[step].timers)
-            });
-            let how = if has_other_timers {
-                " with other timers"
-            } else {
-                ""
-            };
-            Loop {
-                steps: block.to_vec(),
-                words: format!(
-                    "repeats {least}{} times{how}, until {until} ms",
-                    rounds.len()
-                ),
-            }
-        });
-        loops.collect()
-    }
+/// The kinds of a callback's input and output, and whether anything changed: `Ask late changes Answer`.
+pub fn outline(trace: &Trace, step: &Step) -> Option<String> {
+    let (input, is_late) = match &step.input {
+        Input::Call(call) => (variant(&trace.calls[*call].request), false),
+        Input::Message(message) => {
+            let message = &trace.messages[*message];
+            (variant(&message.label), message.delayed.is_some())
+        }
+        Input::Timer(timer) => (variant(timer), false),
+        Input::Disconnect(_) => ("disconnected", false),
+        Input::Start => ("start", false),
+        Input::Restart => ("restart", false),
+        Input::Crash(_) | Input::Fault(_) => return None,
+    };
+    let sent = step
+        .sent
+        .iter()
+        .map(|message| &trace.messages[*message].label);
+    let answers = step
+        .answered
+        .iter()
+        .filter_map(|call| trace.calls[*call].response.as_ref());
+    let outputs: BTreeSet<&str> = sent.chain(answers).map(|label| variant(label)).collect();
+    let mut words = vec![input];
+    words.extend(is_late.then_some("late"));
+    words.extend((!step.changes.is_empty()).then_some("changes"));
+    words.extend(outputs);
+    Some(words.join(" "))
 }

@@ -1,22 +1,22 @@
-//! The timeline of a run: for each callback, what came in, which fields changed, and what went out.
+//! The model of a story: for each callback, what came in, which fields changed, and what went out.
 //!
-//! `steps` groups the events of a trace, with the `changes` of each callback; [`formats::selection`] ranks them, and `suspect`
-//! marks those with evidence against them. A short run is a `table` of its steps, and any other is
-//! told in `exchanges`.
+//! Each part is derived once, from the parts before it:
 //!
-//! `cells` puts a step into words, with the `emphasis` of each effect. `layout` sets those in
-//! lines, and `table` chooses the rows for a screen, with `loops` folded.
-//! `details` has all of one step, `why` the step that explains it, `row` its form in JSON, and `cause` looks for known patterns.
-//! `signs` has what a hint needs.
+//! 1. `steps` groups the events of a trace into callbacks and faults.
+//! 2. `focus` finds what the failure is about, and `marks` the steps with evidence against them.
+//! 3. `loops` finds what repeats, and `ranking` which steps get a row first.
+//! 4. `narrator` puts a step into words, with the `emphasis` of each effect.
+//! 5. `rows` marks what a choice of steps leaves out.
 //!
-//! A run is short if its callbacks and faults fit into 18 lines of 80 columns. A row always shows a
-//! write that no field shows, and all that a repeated message changes. It omits the state of a
-//! supplied node, which is recognized by a `Debug` text in words, beside nodes that have fields.
-//! A row has a line of code only if its callback sent, replied, used its disk, set a timer,
-//! asserted or panicked.
+//! Views only draw these. A short run is a `table`, any other is told in `exchanges`, and a picture
+//! and a report in JSON list the same `rows` as a table.
+//!
+//! Every view keeps four rules, which `verify --strict` checks on all planted bugs. It reaches the
+//! last step that the failure can depend on. It marks every omission, except for starts without
+//! output, and an [unabridged](Timeline::unabridged) timeline has none. It says only what the trace
+//! has. And a list in it shows about ten items.
 
 mod cause;
-mod cells;
 mod change_words;
 mod changes;
 mod coverage;
@@ -26,102 +26,77 @@ mod emphasis;
 mod emphasis_tests;
 mod end_state;
 mod exchanges;
-mod failure;
 mod faults;
+mod focus;
+#[cfg(test)]
+mod focus_tests;
+mod input_words;
+mod json_row;
 mod layout;
 mod loops;
-mod message_words;
-mod order;
-mod panic_site;
-mod repeats;
-mod row;
-mod signs;
-mod step_changes;
-mod steps;
-mod suspect;
+mod marks;
 #[cfg(test)]
-mod suspect_tests;
+mod marks_tests;
+mod narrator;
+mod panic_site;
+mod ranking;
+mod rows;
+mod signs;
+mod steps;
 mod table;
 #[cfg(test)]
 mod table_tests;
 #[cfg(test)]
 mod tests;
 mod why;
-mod writes;
+mod words;
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, OnceLock};
+use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
-use formats::analysis::{Analysis, CallSite};
-use formats::assertion::BrokenAssertion;
-use formats::selection::{Blame, Item, Selection};
-use formats::trace::{Trace, TraceSpanKind};
+use formats::analysis::Analysis;
+use formats::trace::Trace;
 
 pub use cause::Cause;
-pub use cells::{Cells, Effect, Style};
 pub use change_words::describe_changes;
 pub use changes::elide;
 pub use details::{Details, Field};
 pub use exchanges::Exchanges;
-pub use layout::{Density, Line, StyledLine, Tone, hanging, lines};
-pub use loops::Loop;
-pub use row::Row;
+pub use json_row::JsonRow;
+pub use layout::{StyledLine, hanging};
+pub use marks::Suspect;
+pub use narrator::{Cells, Effect, Style};
+pub use panic_site::{stack_of_panic, state_at_panic};
+pub use rows::{Gap, InLoop, Row, Rows};
 pub use signs::Signs;
-pub use suspect::Suspect;
 pub use table::Table;
 
-use signs::Run;
-use steps::{Input, Step};
+use details::Writers;
+use emphasis::Emphasis;
+use focus::Focus;
+use loops::Loops;
+use marks::Marks;
+use narrator::{Form, Narrator};
+use ranking::Ranking;
+use steps::Steps;
 
 /// The number of rows in a story that has all the room that it needs.
 pub const ROWS: usize = 24;
 
-/// Begins the text of a note that the reader's code printed.
-pub const PRINTED: &str = "printed: ";
-
 /// A run, ready to be shown in any number of rows. Its *steps* are numbered in order: the callbacks, the beginnings and ends of
 /// faults, and the end of the run if the promise broke there and not in a callback.
 pub struct Timeline<'t> {
-    trace: Cow<'t, Trace>,
-    steps: Vec<Step>,
-    /// The number of steps without the end of the run.
-    recorded: usize,
-    blame: Blame,
-    /// The step in which the promise broke.
-    wrong: Option<usize>,
-    /// The last step that the failure can depend on.
-    last_relevant: Option<usize>,
-    /// The last step before that which ignores a message or a call. Only its state can say why.
-    last_ignored: Option<usize>,
-    /// The step of each callback.
-    callbacks: Vec<usize>,
-    /// For each step, the first that does the same kind of thing.
-    shapes: OnceLock<Vec<usize>>,
-    /// Whether a field often goes back, for the fields that a row has asked about.
-    goes_back_often: Mutex<BTreeMap<String, bool>>,
-    /// The steps that deserve a row, from the most important.
-    ranked: OnceLock<Vec<usize>>,
-    /// What the ranking takes into account.
+    steps: Steps<'t>,
+    focus: Focus,
+    marks: Marks,
+    loops: Loops,
+    emphasis: Emphasis,
+    form: Form,
     analysis: Analysis,
-    repetitions: loops::Repetitions,
-    /// The messages that their receiver has handled before.
-    repeated_messages: OnceLock<BTreeSet<usize>>,
-    assertion: Option<BrokenAssertion>,
-    suspect: Option<Suspect>,
-    /// The call that got a wrong response or none.
-    failed_call: Option<usize>,
-    marks_suspect: bool,
-    is_short: bool,
-    /// The order in which steps get a row in a table.
-    shown: OnceLock<Vec<usize>>,
-    writers: OnceLock<details::Writers>,
-    call_sites: Vec<CallSite>,
-    rows: OnceLock<Vec<Row>>,
-    /// All its callbacks up to the failure, without values and without the names of fields, which every reader chooses anew.
-    pub outlines: BTreeSet<String>,
-    /// The known pattern that fits, if any. See [`Timeline::observation`].
-    pub cause: Option<Cause>,
+    // These compare all states, which takes long, and a story in exchanges needs neither.
+    ranking: OnceLock<Ranking>,
+    writers: OnceLock<Writers>,
 }
 
 impl<'t> Timeline<'t> {
@@ -132,110 +107,46 @@ impl<'t> Timeline<'t> {
 
     /// Like [`Timeline::of`], with the lines of code that an analysis has found.
     pub fn new(trace: Cow<'t, Trace>, analysis: &Analysis) -> Option<Timeline<'t>> {
-        let run = Run::of(&trace)?;
-        let (signs, mut wrong) = (run.signs(&trace), run.wrong());
-        let Run {
-            mut steps,
-            callbacks,
-            blame,
-        } = run;
-        let recorded = steps.len();
-        for step in &mut steps {
-            // A trace credits what a check's unrecorded call sends to the callback before it.
-            step.sent
-                .retain(|message| trace.messages[*message].sent == step.at);
-        }
-        if let (Some(at), None) = (trace.violation, wrong) {
-            let node = blame.nodes.first().copied();
-            let mut end = Step::new(
-                at,
-                trace.events.len(),
-                node,
-                Input::Fault("the check fails".to_owned()),
-            );
-            if let Some(last) = steps
-                .iter()
-                .rfind(|it| it.node == node && !it.state.is_empty())
-            {
-                end.state = last.state.clone();
-            }
-            wrong = Some(recorded);
-            steps.push(end);
-        }
+        let (steps, blame) = Steps::of(trace)?;
+        let focus = Focus::of(&steps, blame);
+        let loops = Loops::of(&steps);
+        let marks = Marks::of(&steps, &focus, &loops);
+        let emphasis = Emphasis::of(&steps, &focus);
+
         let mut timeline = Timeline {
-            repetitions: loops::Repetitions::of(&trace, &steps),
-            repeated_messages: OnceLock::new(),
-            shapes: OnceLock::new(),
-            assertion: trace.broken_assertion().cloned(),
-            suspect: None,
-            failed_call: None,
-            last_relevant: None,
-            last_ignored: None,
-            marks_suspect: true,
-            is_short: true,
-            shown: OnceLock::new(),
-            goes_back_often: Mutex::default(),
-            writers: OnceLock::new(),
-            call_sites: analysis.call_sites.clone(),
-            rows: OnceLock::new(),
-            trace,
             steps,
-            recorded,
-            blame,
-            wrong,
-            callbacks,
-            ranked: OnceLock::new(),
+            focus,
+            marks,
+            loops,
+            emphasis,
+            form: Form::Table,
             analysis: analysis.clone(),
-            outlines: signs.outlines,
-            cause: signs.cause,
+            ranking: OnceLock::new(),
+            writers: OnceLock::new(),
         };
-        timeline.suspect = timeline.find_suspect();
-        timeline.failed_call = timeline.find_failed_call();
-        timeline.last_relevant = timeline.find_last_relevant();
-        timeline.last_ignored = timeline.find_last_ignored();
-        timeline.is_short = timeline.fits_into_table();
+        if !Table::fits_small_screen(&timeline) {
+            timeline.form = Form::Exchanges;
+        }
         Some(timeline)
+    }
+
+    /// The same rows without marks, for when finding the mistake is the reader's task, or the code has none.
+    #[must_use]
+    pub fn without_suspect(mut self) -> Self {
+        self.marks = Marks::default();
+        self
+    }
+
+    /// The same steps with all their effects, and with every value as long as it was recorded.
+    #[must_use]
+    pub fn unabridged(mut self) -> Self {
+        self.form = Form::Unabridged;
+        self
     }
 
     /// Takes in the lines of code of an analysis.
     pub fn learn_call_sites(&mut self, analysis: &Analysis) {
-        self.call_sites.clone_from(&analysis.call_sites);
-    }
-
-    #[doc(hidden)]
-    pub fn learn(&mut self, analysis: &Analysis) {
-        self.learn_call_sites(analysis);
-    }
-
-    /// This compares all states once more, and a story in exchanges has no use for it.
-    fn rank(&self) -> Vec<usize> {
-        let items = Selection::of(&self.trace, &self.analysis).ranked;
-        let cited = self
-            .cause
-            .iter()
-            .filter(|cause| cause.is_shown)
-            .flat_map(|cause| cause.steps.iter().copied());
-        let selected = items.iter().filter_map(|item| match *item {
-            Item::Callback(number) => Some(self.callbacks[number]),
-            Item::Span(span) => beginning(&self.trace, &self.steps, span),
-        });
-        // The row of a fault says when it ends, so the end gets its own only if there is room to spare.
-        let ends = (0..self.wrong.unwrap_or(self.recorded))
-            .filter(|step| matches!(self.steps[*step].input, Input::Fault(_)));
-        let mut seen = BTreeSet::new();
-        self.wrong
-            .into_iter()
-            .chain(cited)
-            .chain(selected)
-            .chain(ends)
-            .filter(|step| seen.insert(*step))
-            .collect()
-    }
-
-    /// A sentence on something in the run that often causes a failure.
-    pub fn observation(&self) -> Option<&str> {
-        let cause = self.cause.as_ref()?;
-        cause.is_shown.then_some(&cause.words)
+        self.analysis.call_sites.clone_from(&analysis.call_sites);
     }
 
     /// The number of steps.
@@ -243,43 +154,129 @@ impl<'t> Timeline<'t> {
         self.steps.len()
     }
 
+    /// Whether a small screen has room for all its rows. Other runs are told in [`Exchanges`].
+    pub fn is_short(&self) -> bool {
+        self.form == Form::Table
+    }
+
+    /// Whether the promise broke at the end of the run, rather than in a callback.
+    pub fn has_timed_out(&self) -> bool {
+        self.focus.has_timed_out
+    }
+
+    /// The last step that the failure can depend on. `None` if the run passes.
+    pub fn last_relevant(&self) -> Option<usize> {
+        self.focus.last
+    }
+
+    /// The callback that panics, or breaks an assertion. Most runs have none.
+    pub fn suspect(&self) -> Option<&Suspect> {
+        self.marks.suspect.as_ref()
+    }
+
+    /// The steps with a mark, in order.
+    pub fn marked(&self) -> &[usize] {
+        &self.marks.steps
+    }
+
+    /// The step at which to begin reading: the suspect, the wrong response, or the unanswered call.
+    pub fn starting_point(&self) -> Option<usize> {
+        let suspect = self.suspect().map(|suspect| suspect.step);
+        suspect
+            .or(self.focus.wrong.filter(|_| !self.has_timed_out()))
+            .or(self.focus.failed_request)
+            .or_else(|| self.shown().first().copied())
+    }
+
     /// The steps that deserve a row, from the most important. The first is where the promise broke, if it did.
     pub fn ranked(&self) -> &[usize] {
-        self.ranked.get_or_init(|| self.rank())
+        &self.ranking().steps
     }
 
-    /// A row for every callback and fault that the trace has, by step.
-    pub fn all(&self) -> &[Row] {
-        self.rows
-            .get_or_init(|| (0..self.recorded).map(|step| self.row(step)).collect())
+    /// The steps of a table, from the most important, with one round of each loop.
+    pub fn shown(&self) -> &[usize] {
+        &self.ranking().rows
     }
 
-    /// The `most` most important rows, in order. Those that repeat them are folded into them.
-    pub fn rows(&self, most: usize) -> Vec<Row> {
-        let chosen = self
-            .ranked()
+    /// The rows of these steps, with what they leave out.
+    pub fn rows(&self, chosen: impl IntoIterator<Item = usize>) -> Rows {
+        Rows::of(&self.steps, &self.loops, &chosen.into_iter().collect())
+    }
+
+    /// The most important rows, as a report in JSON has them.
+    pub fn json_rows(&self) -> Vec<JsonRow> {
+        let recorded = self
+            .shown()
             .iter()
-            .copied()
-            .filter(|step| *step < self.recorded);
-        let folds = self.folds(&chosen.take(most).collect());
-        folds.iter().map(|fold| self.folded_row(fold)).collect()
+            .filter(|step| !self.steps.is_end(**step));
+        let rows = self.rows(recorded.take(ROWS).copied()).rows;
+        Vec::from_iter(
+            rows.iter()
+                .map(|row| JsonRow::of(&self.steps, &self.focus, row)),
+        )
     }
 
-    fn row(&self, step: usize) -> Row {
-        Row {
-            is_wrong: self.wrong == Some(step),
-            ..Row::of(&self.trace, &self.steps[step])
+    /// The words of a step's row.
+    pub fn cells(&self, step: usize) -> Cells {
+        self.narrator().cells(step)
+    }
+
+    /// A step in full.
+    pub fn details(&self, step: usize) -> Details {
+        Details::of(self.narrator(), &self.analysis.call_sites, step)
+    }
+
+    /// The fields of a step's node afterward. There are none if a long run leaves them out.
+    pub fn fields(&self, step: usize) -> Vec<Field> {
+        let writers = self.writers.get_or_init(|| Writers::of(&self.steps));
+        writers.fields(&self.steps, step)
+    }
+
+    /// The earlier step that best explains this one. Of a loop, this is the first round.
+    pub fn why(&self, step: usize) -> Option<usize> {
+        let earlier = why::explanation(&self.steps, &self.focus, step)?;
+        Some(self.loops.first(earlier))
+    }
+
+    /// A sentence on something in the run that often causes a failure.
+    pub fn observation(&self) -> Option<&str> {
+        let cause = self.focus.cause.as_ref()?;
+        cause.is_shown.then_some(&cause.words)
+    }
+
+    /// The faults that the failure can depend on, in order and in few words.
+    pub fn faults(&self) -> Vec<String> {
+        faults::in_brief(&self.steps, &self.focus)
+    }
+
+    /// A line with the last state of each node that matters most, and one that counts the others.
+    pub fn states(&self) -> Vec<String> {
+        end_state::states(&self.steps, &self.focus)
+    }
+
+    /// The number of faults that the rows of these steps show. `None` if they leave out a fault of
+    /// the trace, or an important detail of one.
+    pub fn faults_in_rows(&self, displayed: &BTreeSet<usize>) -> Option<usize> {
+        coverage::faults(&self.steps, &self.focus, displayed)
+    }
+
+    /// The calls that need no other mention: those that have a row, and those that follow the failure.
+    pub fn calls_in_rows(&self, displayed: &BTreeSet<usize>) -> BTreeSet<usize> {
+        coverage::calls(&self.steps, &self.focus, displayed)
+    }
+
+    fn ranking(&self) -> &Ranking {
+        let rank = || Ranking::of(&self.steps, &self.focus, &self.loops, &self.analysis);
+        self.ranking.get_or_init(rank)
+    }
+
+    fn narrator(&self) -> Narrator<'_> {
+        Narrator {
+            steps: &self.steps,
+            focus: &self.focus,
+            marks: &self.marks,
+            emphasis: &self.emphasis,
+            form: self.form,
         }
     }
-}
-
-/// The step at which a span begins.
-fn beginning(trace: &Trace, steps: &[Step], index: usize) -> Option<usize> {
-    let span = &trace.spans[index];
-    steps.iter().position(|step| match span.what {
-        TraceSpanKind::Down { node } => {
-            matches!(step.input, Input::Crash(_)) && (step.node, step.at) == (Some(node), span.from)
-        }
-        _ => step.span == Some(index),
-    })
 }

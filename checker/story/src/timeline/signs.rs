@@ -1,22 +1,20 @@
 //! The signs by which a hint recognizes a failure. They need neither rows nor a ranking.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use formats::callbacks::{Callback, callbacks};
-use formats::selection::Blame;
 use formats::trace::Trace;
 
-use super::cause::{Cause, cause};
-use super::repeats::outline;
-use super::row::named;
-use super::steps::{Step, at_event, steps};
-use crate::validate::can_be_drawn;
+use super::cause::Cause;
+use super::focus::Focus;
+use super::loops::outline;
+use super::steps::Steps;
 
 /// What a [`Timeline`](super::Timeline) says about a failure as a whole, at a fraction of its cost.
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct Signs {
-    /// See [`Timeline::outlines`](super::Timeline::outlines).
+    /// All its callbacks up to the failure, without values and without the names of fields, which
+    /// every reader chooses anew.
     pub outlines: BTreeSet<String>,
     /// The known pattern that fits, if any.
     pub cause: Option<Cause>,
@@ -27,56 +25,14 @@ pub struct Signs {
 impl Signs {
     /// `None` if the trace has no timeline.
     pub fn of(trace: &Trace) -> Option<Signs> {
-        Some(Run::of(trace)?.signs(trace))
-    }
-}
-
-/// The steps of a run, and where its failure points.
-pub struct Run {
-    pub steps: Vec<Step>,
-    /// The step of each callback.
-    pub callbacks: Vec<usize>,
-    pub blame: Blame,
-}
-
-impl Run {
-    /// `None` if the trace has no events, or cannot be drawn.
-    pub fn of(trace: &Trace) -> Option<Run> {
-        if trace.events.is_empty() || !can_be_drawn(trace) {
-            return None;
-        }
-
-        let (mut steps, all) = (steps(trace), callbacks(trace));
-        let step_of = |callback: &Callback<'_>| at_event(&steps, callback.event);
-        let callbacks: Vec<usize> = all.iter().map(step_of).collect::<Option<_>>()?;
-        for (callback, step) in all.iter().zip(&callbacks) {
-            steps[*step].source = callback.source.map(|source| callbacks[source]);
-        }
-        Some(Run {
-            steps,
-            callbacks,
-            blame: Blame::of(trace, &all),
-        })
-    }
-
-    /// The step in which the promise broke.
-    pub fn wrong(&self) -> Option<usize> {
-        self.blame.wrong.map(|number| self.callbacks[number])
-    }
-
-    pub fn signs(&self, trace: &Trace) -> Signs {
-        let end = self.wrong().map_or(self.steps.len(), |wrong| wrong + 1);
-        let relevant = &self.steps[..end];
-        let mut cause = cause(trace, relevant, &self.blame);
-        if let Some(cause) = &mut cause {
-            cause.words = named(trace, &cause.words);
-        }
-
-        let outlines = relevant.iter().filter_map(|step| outline(trace, step));
-        Signs {
+        let (steps, blame) = Steps::of(Cow::Borrowed(trace))?;
+        let focus = Focus::of(&steps, blame);
+        let until_wrong = &steps[..focus.wrong.map_or(steps.len(), |wrong| wrong + 1)];
+        let outlines = until_wrong.iter().filter_map(|step| outline(trace, step));
+        Some(Signs {
             outlines: outlines.collect(),
-            cause,
-            has_wrong_row: self.wrong().is_some(),
-        }
+            has_wrong_row: focus.wrong.is_some() && !focus.has_timed_out,
+            cause: focus.cause,
+        })
     }
 }

@@ -2,11 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::cells::{Cells, Priority, Style, milliseconds};
-use super::layout::{Columns, Line, StyledLine, mark};
-use super::steps::Input;
+use super::layout::{Columns, Mark, StyledLine};
+use super::narrator::{Cells, Priority, Style};
+use super::rows::{Gap, Row, Rows, needed};
 use super::{ROWS, Timeline};
+use crate::text::count;
 
+/// The most lines of a table for a glance.
+const TALLEST: usize = 3 * ROWS;
 /// The callbacks of a short run fit into this many columns and lines.
 const SHORT: (usize, usize) = (80, 18);
 
@@ -24,7 +27,7 @@ impl Table {
         let first = timeline.shown().iter().take(ROWS / 2);
         let rows = Vec::from_iter(first.map(|step| timeline.cells(*step)));
         Table {
-            columns: timeline.columns(width, &rows),
+            columns: Columns::new(&timeline.steps, width, &rows),
             rows: BTreeMap::new(),
         }
     }
@@ -44,7 +47,7 @@ impl Table {
     /// A table of a whole short run. It takes more than `room` lines only if its rows need them.
     pub fn of_short_run(timeline: &Timeline<'_>, width: usize, room: usize) -> Table {
         let mut table = Table::new(timeline, width);
-        let needed = Vec::from_iter(timeline.needed_rows());
+        let needed = Vec::from_iter(needed(&timeline.steps, &timeline.focus, &timeline.loops));
         let steps = timeline.shown().iter().filter(|step| needed.contains(step));
         let all = Vec::from_iter(steps.map(|&step| (step, timeline.cells(step))));
         table.grow(timeline, &all, Priority::Leading, usize::MAX);
@@ -52,20 +55,49 @@ impl Table {
         table
     }
 
-    /// Adds the most important steps before `end` that fit into `room` more lines.
-    pub fn fill(&mut self, timeline: &Timeline<'_>, end: usize, room: usize) {
-        let steps = timeline
-            .shown()
-            .iter()
-            .copied()
-            .filter(|step| *step < end && !self.rows.contains_key(step));
-        let all = Vec::from_iter(steps.take(ROWS).map(|step| (step, timeline.cells(step))));
-        self.share(timeline, &all, self.height(timeline).saturating_add(room));
+    /// Whether a small screen has room for a table of the whole run.
+    pub(super) fn fits_small_screen(timeline: &Timeline<'_>) -> bool {
+        let (width, height) = SHORT;
+        let mut steps = needed(&timeline.steps, &timeline.focus, &timeline.loops);
+        steps.nth(height).is_none()
+            && Table::of_short_run(timeline, width, 0).height(timeline) <= height
+    }
+
+    /// Gives each row the lines for all its changes to fields that the failure is about.
+    #[must_use]
+    pub fn with_relevant_changes(mut self, timeline: &Timeline<'_>) -> Table {
+        let all = Vec::from_iter(self.rows.keys().map(|&step| (step, timeline.cells(step))));
+        self.grow(timeline, &all, Priority::Relevant, usize::MAX);
+        self
+    }
+
+    /// The most important rows of any run, in at most `height` lines. There is a heading if a line is left.
+    pub fn glance(timeline: &Timeline<'_>, width: usize, height: usize) -> Vec<StyledLine> {
+        let steps = timeline.shown().iter().take(ROWS);
+        let all = Vec::from_iter(steps.map(|&step| (step, timeline.cells(step))));
+        let filled = |room: usize| {
+            let mut table = Table::new(timeline, width);
+            table.share(timeline, &all, room.min(TALLEST));
+            table.lines(timeline)
+        };
+
+        let mut lines = filled(height);
+        // The count of later steps needs a line, too.
+        if lines.len() > height + 1 {
+            lines = filled(height.saturating_sub(1));
+        }
+        let skipped = usize::from(lines.len() > height);
+        lines.into_iter().skip(skipped).take(height).collect()
     }
 
     /// Gives these rows more and more of their effects, until the table has `limit` lines.
     fn share(&mut self, timeline: &Timeline<'_>, all: &[(usize, Cells)], limit: usize) {
-        for least in [Priority::Leading, Priority::Ordinary, Priority::Routine] {
+        for least in [
+            Priority::Leading,
+            Priority::Relevant,
+            Priority::Ordinary,
+            Priority::Routine,
+        ] {
             self.grow(timeline, all, least, limit);
         }
         for (step, row) in all {
@@ -75,7 +107,7 @@ impl Table {
             self.try_height(
                 timeline,
                 *step,
-                self.columns.lines(row, ' ', usize::MAX).len(),
+                self.columns.lines(row, Mark::default(), usize::MAX).len(),
                 limit,
             );
         }
@@ -83,10 +115,7 @@ impl Table {
 
     /// The lines that the marked rows need.
     pub fn height_of_marked(&self, timeline: &Timeline<'_>) -> usize {
-        let rows = timeline
-            .marked()
-            .into_iter()
-            .map(|step| timeline.cells(step));
+        let rows = timeline.marked().iter().map(|step| timeline.cells(*step));
         rows.map(|row| self.columns.height(&row, Priority::Essential))
             .sum()
     }
@@ -117,23 +146,14 @@ impl Table {
     }
 
     fn height(&self, timeline: &Timeline<'_>) -> usize {
-        let loops = timeline.loops(&self.steps()).len();
+        let loops = timeline
+            .loops
+            .among(&timeline.steps, &Vec::from_iter(self.rows.keys().copied()))
+            .len();
         self.rows
             .values()
             .copied()
             .fold(loops, usize::saturating_add)
-    }
-
-    fn steps(&self) -> Vec<usize> {
-        self.rows.keys().copied().collect()
-    }
-
-    /// Whether it leaves out steps that do not just repeat its rows.
-    pub fn has_gap(&self, timeline: &Timeline<'_>) -> bool {
-        timeline
-            .folds(&self.rows.keys().copied().collect())
-            .iter()
-            .any(|fold| fold.follows_gap)
     }
 
     /// The names of the columns.
@@ -147,27 +167,34 @@ impl Table {
         timeline: &Timeline<'_>,
         first: usize,
     ) -> impl Iterator<Item = (usize, Vec<StyledLine>)> {
-        let loops = timeline.loops(&self.steps());
-        self.rows.range(first..).map(move |(&step, &height)| {
-            let row = timeline.cells(step);
-            let own_loop = loops.iter().find(|it| it.steps.contains(&step));
-            let mark = match own_loop.filter(|_| row.style == Style::Plain) {
-                Some(it) if it.steps[0] == step => '┌',
-                Some(_) => '│',
-                None => mark(row.style, self.follows_gap(timeline, step)),
-            };
-
-            let mut lines = self.columns.lines(&row, mark, height);
-            let ended = own_loop.filter(|it| it.steps.last() == Some(&step));
-            lines.extend(ended.map(|it| self.columns.end_of_loop(&it.words)));
-            (step, lines)
-        })
+        let Rows { rows, later } = timeline.rows(self.rows.keys().copied());
+        let last = rows.last().map(|row| row.step);
+        rows.into_iter()
+            .filter(move |row| row.step >= first)
+            .map(move |row| {
+                let mut lines = self.lines_of(timeline, &row);
+                if Some(row.step) == last && later > 0 {
+                    let text = format!(" ⋮ {}", count(later as u64, "later event"));
+                    lines.push(vec![(Style::Faint, text)]);
+                }
+                (row.step, lines)
+            })
     }
 
-    fn follows_gap(&self, timeline: &Timeline<'_>, step: usize) -> bool {
-        let mut hidden = (0..step).rev().take_while(|it| !self.rows.contains_key(it));
-        timeline.steps[step].follows_gap
-            || hidden.any(|it| timeline.steps[it].input != Input::Start)
+    fn lines_of(&self, timeline: &Timeline<'_>, row: &Row) -> Vec<StyledLine> {
+        let cells = timeline.cells(row.step);
+        let bracket = row
+            .in_loop
+            .as_ref()
+            .map(|own| if own.is_first { '┌' } else { '│' });
+        let mut mark = Mark::of(cells.style, bracket, row.gap.is_some());
+        // The line that closes a loop has marked its rounds, so they need no second column.
+        mark.follows_gap &= mark.sign.is_none() || row.gap == Some(Gap::Steps);
+
+        let mut lines = self.columns.lines(&cells, mark, self.rows[&row.step]);
+        let repeats = row.in_loop.iter().filter_map(|own| own.repeats.as_ref());
+        lines.extend(repeats.map(|words| self.columns.end_of_loop(words)));
+        lines
     }
 
     /// The heading and all rows.
@@ -175,51 +202,16 @@ impl Table {
         let rows = self.rows_from(timeline, 0).flat_map(|(_, lines)| lines);
         [self.heading()].into_iter().chain(rows).collect()
     }
-}
-
-impl Timeline<'_> {
-    /// Whether a small screen has room for all its rows. Other runs are told in [`Exchanges`](super::Exchanges).
-    pub fn is_short(&self) -> bool {
-        self.is_short
-    }
-
-    pub(super) fn fits_into_table(&self) -> bool {
-        let (width, height) = SHORT;
-        self.needed_rows().nth(height).is_none()
-            && Table::of_short_run(self, width, 0).height(self) <= height
-    }
-
-    /// The columns that suit these rows.
-    pub(super) fn columns(&self, width: usize, rows: &[Cells]) -> Columns {
-        let last = self.steps[..self.recorded].last();
-        let latest = last.map(|step| milliseconds(step.at)).unwrap_or_default();
-        Columns::new(width, &latest, &self.trace.nodes, rows)
-    }
 
     /// The row of a step in an open exchange, with the effects that fit into `height` lines.
-    pub fn opened_row(&self, step: usize, width: usize, height: usize) -> Vec<StyledLine> {
-        let row = self.cells(step);
-        let mark = match row.style {
-            Style::Wrong | Style::Suspect => mark(row.style, false),
-            _ => '·',
-        };
-        self.columns(width, &[]).lines(&row, mark, height)
-    }
-
-    /// A table of the most important rows, in at most `height` lines. It has a heading if a line is left.
-    pub fn table(&self, width: usize, height: usize) -> Vec<StyledLine> {
-        let mut table = Table::new(self, width);
-        table.fill(self, usize::MAX, height.min(3 * ROWS));
-        let lines = table.lines(self);
-        let skipped = usize::from(lines.len() > height);
-        lines.into_iter().skip(skipped).take(height).collect()
-    }
-
-    /// Like [`Timeline::table`], with one color per line.
-    pub fn within(&self, width: usize, height: usize) -> Vec<Line> {
-        self.table(width, height)
-            .into_iter()
-            .map(Line::from)
-            .collect()
+    pub fn opened_row(
+        timeline: &Timeline<'_>,
+        step: usize,
+        width: usize,
+        height: usize,
+    ) -> Vec<StyledLine> {
+        let row = timeline.cells(step);
+        let mark = Mark::of(row.style, Some('·'), false);
+        Columns::new(&timeline.steps, width, &[]).lines(&row, mark, height)
     }
 }

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use formats::trace::{EventKind, Fate, Write};
 
-use super::tests::{ALL, recorded, text};
+use super::steps::Input;
+use super::tests::{ALL, glance, recorded, text};
 use super::*;
 
 fn without_spaces(text: &str) -> String {
@@ -18,9 +19,10 @@ fn a_row_has_its_whole_input_and_counts_the_effects_that_it_omits() {
         let timeline = Timeline::of(&trace).unwrap();
         for (width, height) in [(50, 8), (80, 12), (160, 40)] {
             let mut table = Table::new(&timeline, width);
-            table.fill(&timeline, usize::MAX, height);
+            let steps = timeline.shown().iter().take(height);
+            table.rows = steps.map(|step| (*step, height / 8)).collect();
             for (step, lines) in table.rows_from(&timeline, 0) {
-                let shown = without_spaces(&text(lines.into_iter().map(Line::from).collect()));
+                let shown = without_spaces(&text(lines));
                 let (before, after) = shown.split_once("[+").unwrap_or((&shown, "0]"));
                 let (count, after) = after.split_once(']').unwrap();
                 let has = |text: &str| [before, after].concat().contains(&without_spaces(text));
@@ -38,10 +40,10 @@ fn a_row_has_its_whole_input_and_counts_the_effects_that_it_omits() {
 fn why_skips_the_rounds_of_a_loop_and_a_table_has_one_round() {
     let trace = recorded("leads/timeout");
     let timeline = Timeline::of(&trace).unwrap();
-    let timers =
-        (0..timeline.recorded).filter(|it| matches!(timeline.steps[*it].input, Input::Timer(_)));
+    let timers = (0..timeline.step_count())
+        .filter(|it| matches!(timeline.steps[*it].input, Input::Timer(_)));
     let rounds = timers
-        .map(|it| timeline.repetitions.rounds(it))
+        .map(|it| timeline.loops.rounds(it))
         .max_by_key(|it| it.len())
         .unwrap();
     assert!(rounds.len() > 4);
@@ -50,18 +52,18 @@ fn why_skips_the_rounds_of_a_loop_and_a_table_has_one_round() {
     let firsts = BTreeSet::from_iter(
         timeline.shown()[1..]
             .iter()
-            .map(|it| timeline.repetitions.first(*it)),
+            .map(|it| timeline.loops.first(*it)),
     );
     assert_eq!(firsts.len(), timeline.shown().len() - 1);
-    assert_eq!(timeline.loops(&rounds[..1]).len(), 1);
-    assert_eq!(timeline.loops(rounds), []);
+    assert_eq!(timeline.loops.among(&timeline.steps, &rounds[..1]).len(), 1);
+    assert!(timeline.loops.among(&timeline.steps, rounds).is_empty());
 }
 
 #[test]
 fn a_crash_at_a_sync_is_shown_inside_its_callback() {
     let mut trace = recorded("crash-and-restart");
     let says_so =
-        |trace: &Trace| text(Timeline::of(trace).unwrap().within(100, 70)).contains("crashes here");
+        |trace: &Trace| glance(&Timeline::of(trace).unwrap(), 100, 70).contains("crashes here");
     assert!(!says_so(&trace));
 
     let crash = trace
@@ -98,7 +100,11 @@ fn a_message_that_only_one_receiver_misses_names_that_receiver() {
     trace.messages[0].fate = Fate::Lost;
 
     let timeline = Timeline::of(&trace).unwrap();
-    let step = steps::at_event(&timeline.steps, first.cause.unwrap()).unwrap();
+    let step = timeline
+        .steps
+        .iter()
+        .position(|it| it.sent.contains(&0))
+        .unwrap();
     let output = timeline.details(step).output.concat();
     assert!(
         output.contains(&format!("(lost for {}", trace.nodes[first.to])),

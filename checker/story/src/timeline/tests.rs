@@ -19,8 +19,17 @@ pub fn recorded(name: &str) -> Trace {
     serde_json::from_value(json(name)["story"]["trace"].take()).unwrap()
 }
 
-pub fn text(lines: Vec<Line>) -> String {
-    lines.into_iter().map(|line| line.text + "\n").collect()
+pub fn text(lines: Vec<StyledLine>) -> String {
+    let plain = |line: StyledLine| String::from_iter(line.into_iter().map(|(_, text)| text));
+    String::from_iter(
+        lines
+            .into_iter()
+            .map(|line| plain(line).trim_end().to_owned() + "\n"),
+    )
+}
+
+pub fn glance(timeline: &Timeline<'_>, width: usize, height: usize) -> String {
+    text(Table::glance(timeline, width, height))
 }
 
 pub const ALL: [&str; 13] = [
@@ -44,11 +53,15 @@ fn every_kind_of_fault_is_told() {
     let told = ALL.map(|name| {
         let trace = recorded(name);
         let timeline = Timeline::of(&trace).unwrap();
-        let cause = timeline.cause.as_ref().map_or("-", |cause| &cause.words);
+        let cause = timeline
+            .focus
+            .cause
+            .as_ref()
+            .map_or("-", |cause| &cause.words);
         format!(
             "{name}: {}\n{}cause: {cause}\n",
             timeline.faults().join(" · "),
-            text(timeline.within(80, 15))
+            glance(&timeline, 80, 15)
         )
     });
     insta::assert_snapshot!("faults", told.join("\n"));
@@ -60,23 +73,28 @@ fn rows_fit_any_room_and_keep_the_wrong_one() {
         let timeline = Timeline::of(&trace).unwrap();
         let has_wrong = trace.violation.is_some();
         for (width, height) in [(40, 1), (40, 9), (80, 3), (80, 12), (120, 30)] {
-            let lines = timeline.within(width, height);
-            assert!((1..=height).contains(&lines.len()));
+            let table = glance(&timeline, width, height);
+            assert!((1..=height).contains(&table.lines().count()));
             assert!(
-                lines.iter().all(|line| line.text.chars().count() <= width),
-                "{}",
-                text(lines)
+                table.lines().all(|line| line.chars().count() <= width),
+                "{table}"
             );
-            assert_eq!(lines.iter().any(|line| line.tone == Tone::Wrong), has_wrong);
+            assert_eq!(table.contains('✗'), has_wrong);
         }
     }
 }
 
 /// The most important rows, each with its node, what came in, and what changed.
 fn first(trace: &Trace, most: usize) -> Vec<String> {
-    let rows = Timeline::of(trace).unwrap().rows(most);
-    let words = |row: &Row| format!("{} {}: {}", row.node, row.input, row.changes.join(", "));
-    rows.iter().map(words).collect()
+    let timeline = Timeline::of(trace).unwrap();
+    let rows = timeline
+        .ranked()
+        .iter()
+        .take(most)
+        .map(|step| timeline.details(*step));
+    Vec::from_iter(
+        rows.map(|row| format!("{} {}: {}", row.node, row.input, row.changes.join(", "))),
+    )
 }
 
 #[test]
@@ -108,9 +126,9 @@ fn a_screen_shows_the_step_that_explains_each_of_these_runs() {
 #[test]
 fn no_cause_is_named_for_a_repeat_beside_another_fault() {
     let mut trace = recorded("duplicate");
-    assert!(Timeline::of(&trace).unwrap().cause.is_some());
+    assert!(Timeline::of(&trace).unwrap().focus.cause.is_some());
     trace.spans = recorded("pause").spans;
-    assert!(Timeline::of(&trace).unwrap().cause.is_none());
+    assert!(Timeline::of(&trace).unwrap().focus.cause.is_none());
 }
 
 #[test]
@@ -121,16 +139,6 @@ fn no_cause_is_named_for_a_repeat_between_nodes_that_did_not_fail() {
     assert!(cause::cause(&trace, &steps, &blame).is_some());
     blame.nodes = vec![trace.nodes.len()];
     assert!(cause::cause(&trace, &steps, &blame).is_none());
-}
-
-#[test]
-fn a_hint_sees_the_same_signs_as_a_timeline() {
-    for trace in ALL.map(recorded) {
-        let (signs, timeline) = (Signs::of(&trace).unwrap(), Timeline::of(&trace).unwrap());
-        assert_eq!(signs.outlines, timeline.outlines);
-        assert_eq!(signs.cause, timeline.cause);
-        assert_eq!(signs.has_wrong_row, timeline.rows(1)[0].is_wrong);
-    }
 }
 
 #[test]
@@ -270,30 +278,6 @@ fn an_immediate_restart_has_a_time_instead_of_a_period() {
     trace.spans[0].until = trace.spans[0].from;
     let faults = Timeline::of(&trace).unwrap().faults();
     assert!(faults[0].contains(" down (at "), "{faults:?}");
-}
-
-#[test]
-fn nothing_is_folded_into_a_row_above_the_restart_of_its_node() {
-    let trace = recorded("crash-and-restart");
-    let mut timeline = Timeline::of(&trace).unwrap();
-    let steps = &timeline.steps;
-    let restart = steps
-        .iter()
-        .position(|it| it.input == Input::Restart)
-        .unwrap();
-    let is_its = |step: &usize| steps[*step].node == steps[restart].node;
-    let before = (0..restart).rfind(is_its).unwrap();
-    let after = (restart + 1..steps.len()).find(is_its).unwrap();
-    let mut shapes = timeline.shapes().to_vec();
-    shapes[after] = shapes[before];
-    timeline.shapes = shapes.into();
-    timeline.wrong = None;
-    let is_folded = |chosen: &[usize]| {
-        let rows = timeline.folds(&chosen.iter().copied().collect());
-        rows[0].repeats.contains(&after)
-    };
-    assert!(is_folded(&[before]));
-    assert!(!is_folded(&[before, restart]));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use formats::order::OrderBy;
 use formats::trace::{EventKind, Trace, TraceSpanKind};
 
-use super::super::faults::fault_style;
+use super::super::faults::is_pause;
 use super::super::moments::{Moment, MomentKind};
 use super::super::sentences::{main_clause, quotation, sentence, timed_sentence};
 use super::fields::name;
@@ -52,7 +52,7 @@ pub fn kinds(trace: &Trace, what: MomentKind) -> Vec<&str> {
 
 /// Whether a node is paused or resumes here. Without such a row, its status would be wrong in the rows that follow.
 pub fn changes_status(trace: &Trace, what: MomentKind) -> bool {
-    matches!(what, MomentKind::Begins(span) | MomentKind::Ends(span) if fault_style(trace, &trace.spans[span]).status.is_some())
+    matches!(what, MomentKind::Begins(span) | MomentKind::Ends(span) if is_pause(trace, span))
 }
 
 /// The only row at the step's time whose sentence has the step's words, in their order.

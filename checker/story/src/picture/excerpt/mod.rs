@@ -17,7 +17,7 @@ use super::callbacks::Disclosure;
 use super::debugger;
 use super::label::one_line;
 use super::layout::{active, milliseconds};
-use super::moments::{Moment, Visibility, is_violation, ordered, selected};
+use super::moments::{Moment, Visibility, ordered, selected};
 use crate::can_be_drawn;
 use crate::timeline::Timeline;
 use matching::{changes_status, find, kinds, nodes};
@@ -116,8 +116,9 @@ impl<'a> Excerpt<'a> {
             return excerpt;
         };
         let whole = selected(trace, all, &excerpt.visibility);
-        let is_needed =
-            |row: &usize| is_violation(trace, &all[*row]) || changes_status(trace, all[*row].what);
+        let is_needed = |row: &usize| {
+            all[*row].what.is_violation(trace) || changes_status(trace, all[*row].what)
+        };
         let mut rows =
             BTreeSet::from_iter((0..all.len()).rev().filter(is_needed).take(MOST_RELEVANT));
         // A question may compare responses that the failure does not depend on.
@@ -229,7 +230,7 @@ impl<'a> Excerpt<'a> {
             if is_hidden || self.missing_lane(moment).is_some() {
                 Visibility::Hidden
             } else if is_on_time
-                || is_violation(trace, moment)
+                || moment.what.is_violation(trace)
                 || changes_status(trace, moment.what)
             {
                 Visibility::Shown
@@ -267,7 +268,7 @@ impl<'a> Excerpt<'a> {
 
     fn missing_lane(&self, moment: &Moment) -> Option<usize> {
         let mut needed = nodes(self.trace, moment.what).into_iter();
-        needed.find(|node| !self.lanes[*node] && !is_violation(self.trace, moment))
+        needed.find(|node| !self.lanes[*node] && !moment.what.is_violation(self.trace))
     }
 
     /// The rows of `all` that are shown.

@@ -7,7 +7,7 @@ use super::super::cycle::Cycle;
 use super::super::figure::{BOOK, Caption, View, anchor, figure_within, framed};
 use super::super::label::{node_name, one_line};
 use super::super::layout::{active, milliseconds, phrase};
-use super::super::moments::{Moments, Place, Visibility, is_violation, selected};
+use super::super::moments::{Moments, Place, Visibility, selected};
 use super::super::sentences::sentence;
 use super::super::states::states;
 use super::Excerpt;
@@ -176,7 +176,7 @@ impl Excerpt<'_> {
             let number = index.map_or(String::new(), |index| format!("{}.", index + 1));
             let mut margin = format!("{number:3}{:>9}", milliseconds(self.all[row].at));
             // The whole report of a violation is unreadable as one paragraph.
-            let said = match is_violation(trace, &self.all[row]) {
+            let said = match self.all[row].what.is_violation(trace) {
                 true => format!("✗ {}", one_line(&phrase(trace, self.all[row].what).text)),
                 false => sentence(trace, &self.all[row]),
             };

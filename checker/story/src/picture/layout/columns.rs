@@ -1,8 +1,9 @@
 //! The columns for clients and nodes, and the names above them.
 
+use formats::fault_words::Edge;
 use formats::trace::{EventKind, Trace};
 
-use super::super::faults::{FaultPlacement, fault_style};
+use super::super::faults::{self, is_in_heading};
 use super::super::label::{self, cut, one_line, width};
 use super::super::lanes::Lanes;
 use super::super::moments::{MomentKind, Moments};
@@ -166,9 +167,7 @@ fn beside(trace: &Trace, what: MomentKind) -> Option<usize> {
             _ => false,
         },
         // Without a sign, the label is in the middle of its row.
-        MomentKind::Begins(span)
-            if fault_style(trace, &trace.spans[span]).begins.sign.is_none() =>
-        {
+        MomentKind::Begins(span) if faults::beginning(&trace.spans[span].what).0.is_none() => {
             return None;
         }
         _ => false,
@@ -209,11 +208,8 @@ pub(super) fn heads(trace: &Trace, lanes: &Lanes, columns: &Columns) -> (Vec<Lab
     let headings: Vec<(usize, String)> = trace
         .spans
         .iter()
-        .filter_map(|span| {
-            let fault_style = fault_style(trace, span);
-            matches!(fault_style.shown, FaultPlacement::InHeading)
-                .then_some((span.what.node()?, fault_style.begins.label))
-        })
+        .filter(|span| is_in_heading(span))
+        .filter_map(|span| Some((span.what.node()?, Edge::beginning(trace, span)?.label)))
         .collect();
     let room = label::columns(columns.pitch - 14.0);
     for (node, x) in columns.nodes.iter().enumerate() {

@@ -2,8 +2,9 @@
 
 use formats::trace::{EventKind, Fate, Trace};
 
+use super::super::faults;
 use super::super::label::message_label;
-use super::super::moments::{MomentKind, edge};
+use super::super::moments::MomentKind;
 use super::super::style::LabelStyle;
 use super::times::short_duration;
 
@@ -79,8 +80,19 @@ pub fn phrase(trace: &Trace, what: MomentKind) -> Phrase {
             LabelStyle::Fault,
         ),
         MomentKind::Begins(span) | MomentKind::Ends(span) => {
-            let edge = edge(trace, span, what);
-            said(&edge.label, edge.style)
+            let fault = &trace.spans[span].what;
+            let (sign, style) = match what {
+                MomentKind::Begins(_) => faults::beginning(fault),
+                _ => faults::end(fault),
+            };
+            let label = what.edge(trace).map(|edge| edge.label).unwrap_or_default();
+            match fault.node() {
+                // Without a sign on its life line, nothing else names the node.
+                Some(node) if sign.is_none() => {
+                    said(&format!("{} {label}", trace.nodes[node]), style)
+                }
+                _ => said(&label, style),
+            }
         }
     }
 }

@@ -2,7 +2,8 @@
 
 use formats::trace::{EventKind, Trace};
 
-use super::super::moments::{MomentKind, edge};
+use super::super::faults;
+use super::super::moments::MomentKind;
 use super::super::style::Sign;
 use super::arrows::Arrow;
 use super::axis::ROW;
@@ -77,7 +78,8 @@ fn sign(trace: &Trace, what: MomentKind) -> Option<Sign> {
             EventKind::Sync => Some(Sign::Synced),
             _ => Some(Sign::Unsynced),
         },
-        MomentKind::Begins(span) | MomentKind::Ends(span) => edge(trace, span, what).sign,
+        MomentKind::Begins(span) => faults::beginning(&trace.spans[span].what).0,
+        MomentKind::Ends(span) => faults::end(&trace.spans[span].what).0,
         MomentKind::Undelivered(_) | MomentKind::Unreached(_) => None,
     }
 }

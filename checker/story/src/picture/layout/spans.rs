@@ -3,8 +3,8 @@
 use formats::Time;
 use formats::trace::{EventKind, TraceMessage, TraceSpan, TraceSpanKind};
 
-use super::super::faults::{FaultPlacement, Mark, fault_style};
-use super::super::moments::{MomentKind, cuts_off};
+use super::super::faults::{self, Mark};
+use super::super::moments::MomentKind;
 use super::places::Places;
 
 /// Whether a call was answered.
@@ -69,7 +69,7 @@ pub(super) fn calls(places: &Places<'_>) -> Vec<(f64, f64, f64, Answered)> {
 pub(super) fn conditions(places: &Places<'_>) -> Vec<(Mark, f64, f64, f64)> {
     shown(places)
         .filter_map(|(index, span)| {
-            let (mark, node) = (fault_style(places.trace, span).mark?, span.what.node()?);
+            let (mark, node) = (faults::mark(&span.what)?, span.what.node()?);
             let (from, until) = extent(places, index);
             Some((mark, places.columns.nodes[node]?, from, until))
         })
@@ -121,7 +121,11 @@ pub(super) fn stopped(places: &Places<'_>, walls: &[Wall], message: &TraceMessag
     let to = places.columns.node(message.to);
     walls
         .iter()
-        .filter(|wall| cuts_off(&places.trace.spans[wall.span].what, message))
+        .filter(|wall| {
+            places.trace.spans[wall.span]
+                .what
+                .blocks(message.from, message.to)
+        })
         .filter(|wall| wall.y.0 <= y && y <= wall.y.1)
         .map(|wall| wall.x)
         .filter(|x| (x - from) * (x - to) < 0.0)
@@ -143,20 +147,25 @@ fn shown<'a>(places: &'a Places<'_>) -> impl Iterator<Item = (usize, &'a TraceSp
 /// The top and bottom of a span.
 fn extent(places: &Places<'_>, span: usize) -> (f64, f64) {
     let fault = &places.trace.spans[span];
-    let (from, until) = match fault_style(places.trace, fault).shown {
-        FaultPlacement::AsEvents([begins, ends]) => {
-            let find = |at: Time, is: fn(&EventKind) -> bool| {
-                let event = places.trace.events.iter().position(|event| {
-                    event.node == fault.what.node() && event.at == at && is(&event.what)
-                })?;
-                Some(places.of_event(event))
-            };
-            (find(fault.from, begins), find(fault.until, ends))
-        }
-        FaultPlacement::InRows | FaultPlacement::InOneRow | FaultPlacement::InHeading => (
-            places.of_edge(MomentKind::Begins(span)),
-            places.of_edge(MomentKind::Ends(span)),
-        ),
+    let find = |at: Time, is: fn(&EventKind) -> bool| {
+        let event = places.trace.events.iter().position(|event| {
+            event.node == fault.what.node() && event.at == at && is(&event.what)
+        })?;
+        Some(places.of_event(event))
+    };
+    let (from, until) = if let TraceSpanKind::Down { .. } = fault.what {
+        let restart = find(fault.until, |what| *what == EventKind::Restart);
+        (find(fault.from, EventKind::takes_down), restart)
+    } else {
+        // An end has no row if another fault takes over.
+        let unlabeled = || {
+            places
+                .trace
+                .has_ended(fault)
+                .then(|| places.of_time(fault.until))
+        };
+        let end = places.of_edge(MomentKind::Ends(span)).or_else(unlabeled);
+        (places.of_edge(MomentKind::Begins(span)), end)
     };
     (from.unwrap_or(0.0), until.unwrap_or(places.bottom))
 }

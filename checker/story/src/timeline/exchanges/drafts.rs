@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use super::super::Timeline;
-use super::super::cells::Cells;
+use super::super::layout::Columns;
+use super::super::narrator::{Cells, Narrator};
 use super::effects::State;
 use super::folding::Folds;
 use super::grouping::Grouping;
@@ -21,7 +21,7 @@ const IN_FULL: usize = 24;
 type BodyKey = (usize, State, bool);
 
 pub struct Drafts<'d> {
-    timeline: &'d Timeline<'d>,
+    narrator: Narrator<'d>,
     grouping: &'d Grouping,
     room: usize,
     /// The row of the first step of each exchange that a draft has needed.
@@ -32,11 +32,11 @@ pub struct Drafts<'d> {
 }
 
 impl<'d> Drafts<'d> {
-    pub fn new(timeline: &'d Timeline<'d>, grouping: &'d Grouping) -> Drafts<'d> {
+    pub fn new(narrator: Narrator<'d>, grouping: &'d Grouping) -> Drafts<'d> {
         Drafts {
-            timeline,
+            narrator,
             grouping,
-            room: timeline.columns(USUAL_WIDTH, &[]).body_width(),
+            room: Columns::new(narrator.steps, USUAL_WIDTH, &[]).body_width(),
             rows: RefCell::default(),
             bodies: RefCell::default(),
             heights: RefCell::default(),
@@ -58,9 +58,9 @@ impl<'d> Drafts<'d> {
 
     /// The words of the shown exchanges, with every value spelled out.
     pub fn in_full(&self, folds: &Folds, state: State) -> Vec<Vec<Part>> {
-        let (timeline, grouping) = (self.timeline, self.grouping);
+        let (narrator, grouping) = (self.narrator, self.grouping);
         let writer = Writer {
-            timeline,
+            narrator,
             grouping,
             folds,
             state,
@@ -69,7 +69,7 @@ impl<'d> Drafts<'d> {
         let (mut rows, mut bodies) = (self.rows.borrow_mut(), self.bodies.borrow_mut());
         let story = folds.shown().map(|exchange| {
             let row = rows.entry(exchange);
-            let row = row.or_insert_with(|| timeline.cells(grouping.first(exchange)));
+            let row = row.or_insert_with(|| narrator.cells(grouping.first(exchange)));
             let body = bodies.entry((exchange, state, folds.has_brief_restarts));
             let body = body.or_insert_with(|| writer.body(exchange, row));
             writer.parts(exchange, row, body.clone())
@@ -81,7 +81,7 @@ impl<'d> Drafts<'d> {
     pub fn shortened(&self, folds: &Folds, state: State) -> Vec<Vec<Part>> {
         let mut story = self.in_full(folds, state);
         if self.height(&story) > IN_FULL {
-            repeated_values::shorten(&self.timeline.trace, &mut story);
+            repeated_values::shorten(&self.narrator.steps.trace, &mut story);
         }
         story
     }

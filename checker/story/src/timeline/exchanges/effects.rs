@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use formats::label::label;
-use formats::trace::TraceSpanKind;
+use formats::list::{first_items, joined};
 
-use super::super::Timeline;
-use super::super::cells::{Effect, Priority, Style, milliseconds};
 use super::super::changes::{LONGEST, elide};
+use super::super::narrator::{
+    Effect, Narrator, Priority, Style, interruption, keep_most_important,
+};
 use super::super::steps::{Input, Step};
+use super::super::words::milliseconds;
 use super::grouping::Grouping;
 use crate::text::count;
 
@@ -31,80 +33,97 @@ pub enum State {
     AtRequesters,
 }
 
+/// Whether an exchange says how one of its steps changes its node.
+pub fn shows_state(
+    narrator: Narrator<'_>,
+    grouping: &Grouping,
+    index: usize,
+    state: State,
+) -> bool {
+    let step = &narrator.steps[index];
+    let begins_exchange = grouping.first(grouping.exchange_of[index]) == index;
+    match step.input {
+        Input::Message(received) if !begins_exchange => {
+            let is_wanted = !grouping.is_reply[received]
+                || state == State::AtRequesters && ends_with_replies(narrator, grouping, index)
+                || cancellations(narrator, step).next().is_some();
+            state >= State::AtReceivers && is_wanted
+        }
+        _ if is_in_full(grouping, index, step) || !step.has_spoken() => true,
+        Input::Message(received) => {
+            grouping.is_late[received]
+                || state >= State::AtReceivers && !grouping.is_reply[received]
+        }
+        _ => step.sent.is_empty(),
+    }
+}
+
+fn is_in_full(grouping: &Grouping, index: usize, step: &Step) -> bool {
+    step.is_fault() || grouping.evidence.contains(&index) && step.answered.is_empty()
+}
+
 /// What the step that begins an exchange does, apart from sending and printing.
 pub fn of_first_step(
-    timeline: &Timeline<'_>,
+    narrator: Narrator<'_>,
     grouping: &Grouping,
     index: usize,
     state: State,
     has_brief_restarts: bool,
 ) -> Vec<(Style, String)> {
-    let step = &timeline.steps[index];
-    let is_in_full =
-        step.is_fault() || grouping.evidence.contains(&index) && step.answered.is_empty();
-    let shows_state = match step.input {
-        _ if is_in_full || !step.has_spoken() => true,
-        Input::Message(message) => {
-            grouping.is_late[message] || state >= State::AtReceivers && !grouping.is_reply[message]
-        }
-        _ => step.sent.is_empty(),
-    };
+    let step = &narrator.steps[index];
+    let is_in_full = is_in_full(grouping, index, step);
+    let shows_state = shows_state(narrator, grouping, index, state);
 
-    let statements = timeline.statements(index).into_iter();
-    let mut effects = Vec::from_iter(statements.map(|words| (Style::Suspect, words)));
+    let mut effects = Vec::from_iter(narrator.statements(index).into_iter().map(styled));
     if has_brief_restarts && step.input == Input::Restart && !grouping.evidence.contains(&index) {
-        effects.extend(brief_changes(timeline, index));
+        effects.extend(brief_changes(narrator, index));
     } else if shows_state {
         effects.extend(changes(
-            timeline,
+            narrator,
             index,
             if is_in_full { usize::MAX } else { CHANGES },
         ));
     }
-    if grouping.lost_writes.contains(&index) || shows_state && disk_matters(timeline, step, state) {
-        effects.extend(timeline.disk(step).into_iter().map(styled));
+    if grouping.lost_writes.contains(&index) || shows_state && disk_matters(narrator, step, state) {
+        effects.extend(narrator.disk(step).into_iter().map(styled));
     }
 
-    effects.extend(timeline.responses(step).into_iter().map(styled));
-    effects.extend(step.interruption().map(styled));
-    effects.extend(last_sync(timeline, index).map(|words| (Style::Faint, words)));
+    effects.extend(narrator.responses(step).into_iter().map(styled));
+    effects.extend(interruption(step).map(styled));
+    effects.extend(last_sync(narrator, index).map(|words| (Style::Faint, words)));
     if step.is_idle() && !step.is_fault() {
         effects.push((Style::Faint, "no change, no output".to_owned()));
     }
     if shows_state {
-        effects.extend(cancellations(timeline, step).map(|words| (Style::Faint, words)));
+        effects.extend(cancellations(narrator, step).map(|words| (Style::Faint, words)));
     }
     effects
 }
 
 /// How the other steps of an exchange change their nodes. Nodes that change alike share a sentence.
 pub fn of_later_steps(
-    timeline: &Timeline<'_>,
+    narrator: Narrator<'_>,
     grouping: &Grouping,
     exchange: usize,
     state: State,
 ) -> Vec<String> {
-    let trace = &timeline.trace;
+    let trace = &narrator.steps.trace;
     let mut all = Vec::new();
     for &index in &grouping.exchanges[exchange][1..] {
-        let step = &timeline.steps[index];
+        let step = &narrator.steps[index];
         let Input::Message(received) = step.input else {
             continue;
         };
-        if grouping.is_reply[received] {
-            let is_wanted =
-                state == State::AtRequesters && ends_with_replies(timeline, grouping, index);
-            if !is_wanted && cancellations(timeline, step).next().is_none() {
-                continue;
-            }
+        if !shows_state(narrator, grouping, index, state) {
+            continue;
         }
 
-        let mut effects = changes(timeline, index, CHANGES);
-        if disk_matters(timeline, step, state) {
-            effects.extend(timeline.disk(step).into_iter().map(styled));
+        let mut effects = changes(narrator, index, CHANGES);
+        if disk_matters(narrator, step, state) {
+            effects.extend(narrator.disk(step).into_iter().map(styled));
         }
         let effects = effects.into_iter().map(|(_, words)| words);
-        let effects = Vec::from_iter(effects.chain(cancellations(timeline, step)));
+        let effects = Vec::from_iter(effects.chain(cancellations(narrator, step)));
 
         if !effects.is_empty() {
             let words = format!("on {}: {}", grouping.names[received], effects.join("; "));
@@ -113,32 +132,35 @@ pub fn of_later_steps(
     }
 
     let sentences = all.chunk_by(|one, other| one.1 == other.1).map(|alike| {
-        let nodes = Vec::from_iter(alike.iter().map(|(node, _)| *node));
-        format!("{} {}", nodes.join(" "), alike[0].1)
+        let nodes = alike.iter().map(|(node, _)| *node);
+        format!("{} {}", joined(nodes, " "), alike[0].1)
     });
-    sentences.collect()
+    let sentences = Vec::from_iter(sentences);
+    let (listed, others) = first_items(&sentences);
+    let others = (others > 0).then(|| format!("and {others} more that change a node"));
+    listed.iter().cloned().chain(others).collect()
 }
 
 /// Whether the requester sends nothing after this reply, or after any other to the same exchange.
-fn ends_with_replies(timeline: &Timeline<'_>, grouping: &Grouping, reply_step: usize) -> bool {
-    let Some(replier) = timeline.sender(reply_step) else {
+fn ends_with_replies(narrator: Narrator<'_>, grouping: &Grouping, reply_step: usize) -> bool {
+    let Some(replier) = narrator.steps.sender(reply_step) else {
         return true;
     };
 
     let repliers = &grouping.exchanges[grouping.exchange_of[replier]];
-    let sent = repliers.iter().flat_map(|step| &timeline.steps[*step].sent);
+    let sent = repliers.iter().flat_map(|step| &narrator.steps[*step].sent);
     let replies = sent.filter(|message| grouping.is_reply[**message]);
     let mut handlers = replies.filter_map(|reply| grouping.handler[*reply]);
-    !handlers.any(|step| timeline.steps[step].has_spoken())
+    !handlers.any(|step| narrator.steps[step].has_spoken())
 }
 
 fn styled(effect: Effect) -> (Style, String) {
     (effect.style, effect.text)
 }
 
-fn changes(timeline: &Timeline<'_>, index: usize, most: usize) -> Vec<(Style, String)> {
-    let step = &timeline.steps[index];
-    let mut all = timeline.changes(index);
+fn changes(narrator: Narrator<'_>, index: usize, most: usize) -> Vec<(Style, String)> {
+    let step = &narrator.steps[index];
+    let mut all = narrator.changes(index);
     if step.has_spoken() {
         all.retain(|effect| effect.priority < Priority::Routine);
     }
@@ -148,8 +170,8 @@ fn changes(timeline: &Timeline<'_>, index: usize, most: usize) -> Vec<(Style, St
         }
     }
 
-    let omitted = all.len().saturating_sub(most);
-    let mut listed = Vec::from_iter(all.into_iter().take(most).map(styled));
+    let omitted = keep_most_important(&mut all, most);
+    let mut listed = Vec::from_iter(all.into_iter().map(styled));
     if omitted > 0 {
         listed.push((Style::Faint, count(omitted as u64, "more change")));
     }
@@ -157,8 +179,8 @@ fn changes(timeline: &Timeline<'_>, index: usize, most: usize) -> Vec<(Style, St
 }
 
 /// The short changes of a step, and only the fields of the others.
-fn brief_changes(timeline: &Timeline<'_>, index: usize) -> Vec<(Style, String)> {
-    let (long, mut listed): (Vec<_>, Vec<_>) = changes(timeline, index, usize::MAX)
+fn brief_changes(narrator: Narrator<'_>, index: usize) -> Vec<(Style, String)> {
+    let (long, mut listed): (Vec<_>, Vec<_>) = changes(narrator, index, usize::MAX)
         .into_iter()
         .partition(|(style, words)| *style == Style::Change && words.chars().count() > BRIEF);
 
@@ -177,46 +199,38 @@ fn brief_changes(timeline: &Timeline<'_>, index: usize) -> Vec<(Style, String)> 
 }
 
 /// A write usually repeats a change in memory, and differs from it only for a node that crashes.
-fn disk_matters(timeline: &Timeline<'_>, step: &Step, state: State) -> bool {
-    let mut spans = timeline.trace.spans.iter();
-    let crashes_later = spans.any(|span| {
-        let is_own_crash =
-            matches!(span.what, TraceSpanKind::Down { node } if Some(node) == step.node);
-        is_own_crash && span.from >= step.at
-    });
-    step.changes.is_empty() || crashes_later && state >= State::AtReceivers
+fn disk_matters(narrator: Narrator<'_>, step: &Step, state: State) -> bool {
+    step.changes.is_empty() || state >= State::AtReceivers && narrator.steps.crashes_after(step)
 }
 
 /// If time runs out, a canceled timer may be the reason.
-fn cancellations(timeline: &Timeline<'_>, step: &Step) -> impl Iterator<Item = String> {
-    let timers = step.timers.iter().enumerate().filter(|(place, timer)| {
-        let is_set_again = step.timers[place + 1..]
-            .iter()
-            .any(|later| later.timer == timer.timer);
-        timeline.has_timed_out() && timer.after.is_none() && !is_set_again
-    });
-    timers.map(|(_, timer)| format!("cancels {}", label(&timer.timer)))
+fn cancellations(narrator: Narrator<'_>, step: &Step) -> impl Iterator<Item = String> {
+    let timers = step
+        .final_timers()
+        .filter(move |timer| narrator.focus.has_timed_out && timer.after.is_none());
+    timers.map(|timer| format!("cancels {}", label(&timer.timer)))
 }
 
 /// For a crash, this tells a value that was never saved from one that is not read back.
-fn last_sync(timeline: &Timeline<'_>, index: usize) -> Option<String> {
-    let crash = &timeline.steps[index];
+fn last_sync(narrator: Narrator<'_>, index: usize) -> Option<String> {
+    let crash = &narrator.steps[index];
     if !matches!(crash.input, Input::Crash(_)) {
         return None;
     }
 
     // A gap may hide a later sync. Only the node's next callback tells of one just before the crash.
-    let mut later = timeline.steps[index + 1..].iter();
+    let mut later = narrator.steps[index + 1..].iter();
     if later.find(|step| step.node == crash.node)?.follows_gap {
         return None;
     }
-    let mut recorded = timeline
+    let mut recorded = narrator
+        .steps
         .before(index)
         .take_while(|(_, step)| !step.follows_gap);
     let (_, last) = recorded.find(|(_, step)| !step.synced.is_empty())?;
 
     let synced = elide(
-        &timeline.written(&last.synced, &last.synced_writes),
+        &narrator.written(&last.synced, &last.synced_writes),
         LONGEST / 2,
     );
     Some(format!(

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::Timeline;
+use super::super::narrator::Narrator;
 use super::grouping::Grouping;
 use super::similarity::{Classes, Likeness};
 
@@ -23,6 +23,8 @@ pub enum Fold {
     /// It changes nothing, and at most replies to a message of a repeat.
     ReplyToRepeat,
     IdleTimer,
+    /// The story is too long even so.
+    NoRoom,
     AfterFailure,
 }
 
@@ -39,14 +41,14 @@ pub struct Folds {
 
 impl Folds {
     /// The folds that apply to a story of any length. Those of `kept` repeat no other exchange.
-    pub fn of(timeline: &Timeline<'_>, grouping: &Grouping, kept: &BTreeSet<usize>) -> Folds {
+    pub fn of(narrator: Narrator<'_>, grouping: &Grouping, kept: &BTreeSet<usize>) -> Folds {
         let mut folds = Folds {
-            reasons: irrelevant(timeline, grouping),
+            reasons: irrelevant(narrator, grouping),
             repeats: vec![Vec::new(); grouping.exchanges.len()],
-            classes: Classes::of(timeline, grouping),
+            classes: Classes::of(narrator, grouping),
             has_brief_restarts: false,
         };
-        folds.fold_exact_repeats(timeline, grouping, kept);
+        folds.fold_exact_repeats(narrator, grouping, kept);
         folds
     }
 
@@ -100,14 +102,14 @@ impl Folds {
     /// another outcome. Otherwise, a reader could not tell which outcome came last.
     fn fold_exact_repeats(
         &mut self,
-        timeline: &Timeline<'_>,
+        narrator: Narrator<'_>,
         grouping: &Grouping,
         kept: &BTreeSet<usize>,
     ) {
-        let trace = &timeline.trace;
+        let trace = &narrator.steps.trace;
         let (mut latest, mut faults) = (BTreeMap::new(), BTreeMap::new());
         for exchange in Vec::from_iter(self.shown()) {
-            let first = &timeline.steps[grouping.first(exchange)];
+            let first = &narrator.steps[grouping.first(exchange)];
             if first.is_fault() {
                 faults.insert(first.node, exchange);
             }
@@ -119,7 +121,7 @@ impl Folds {
 
             let mut steps = grouping.exchanges[exchange].iter();
             let has_fault =
-                steps.any(|step| faults.get(&timeline.steps[*step].node) > Some(earlier));
+                steps.any(|step| faults.get(&narrator.steps[*step].node) > Some(earlier));
             let is_repeat = *earlier < exchange
                 && self.classes.likeness(*earlier, exchange) == Likeness::Equal
                 && !first.involves_client()
@@ -134,19 +136,18 @@ impl Folds {
 }
 
 /// The folds that depend neither on repetition nor on the length of the story.
-fn irrelevant(timeline: &Timeline<'_>, grouping: &Grouping) -> Vec<Option<Fold>> {
-    let connected = timeline.connected_nodes();
-    let waiting = timeline.steps_of_waiting_call();
+fn irrelevant(narrator: Narrator<'_>, grouping: &Grouping) -> Vec<Option<Fold>> {
+    let (connected, waiting) = (&narrator.focus.connected, &narrator.focus.waiting);
     let reason = |exchange: usize| {
         let index = grouping.first(exchange);
-        let step = &timeline.steps[index];
+        let step = &narrator.steps[index];
         // A timer that does nothing can be the reason why time runs out.
         let may_stall = match waiting.first() {
-            Some(&call) => index > call && step.node == timeline.steps[call].node,
-            None => timeline.has_timed_out(),
+            Some(&call) => index > call && step.node == narrator.steps[call].node,
+            None => narrator.focus.has_timed_out,
         };
 
-        if timeline.follows_failure(index) {
+        if narrator.focus.follows_failure(index) {
             Some(Fold::AfterFailure)
         } else if grouping.evidence.contains(&index) || step.is_fault() {
             None

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formats::trace::TraceMessage;
 
-use super::super::Timeline;
+use super::super::narrator::Narrator;
 use super::super::steps::{Input, Step};
 use super::names::{have_implied_wrappers, names};
 
@@ -34,8 +34,7 @@ pub struct Grouping {
     pub omits_wrapper: Vec<bool>,
     /// The steps whose messages are late, duplicated, or overtaken by a later exchange.
     pub out_of_order: BTreeSet<usize>,
-    /// The steps whose effects are shown in full: the failure, the statements of a broken
-    /// assertion, and `last_of_call`.
+    /// The steps whose effects are shown in full: the evidence of the failure, and `last_of_call`.
     pub evidence: BTreeSet<usize>,
     /// The last step that follows from an unanswered call.
     pub last_of_call: Option<usize>,
@@ -52,11 +51,10 @@ struct Latest {
 }
 
 impl Grouping {
-    pub fn of(timeline: &Timeline<'_>) -> Grouping {
-        let trace = &timeline.trace;
-        let mut evidence = BTreeSet::from_iter(timeline.assertion_steps());
-        evidence.extend(timeline.wrong);
-        let last_of_call = timeline.steps_of_waiting_call().pop_last();
+    pub fn of(narrator: Narrator<'_>) -> Grouping {
+        let trace = &narrator.steps.trace;
+        let mut evidence = BTreeSet::from_iter(narrator.focus.evidence());
+        let last_of_call = narrator.focus.waiting.last().copied();
         evidence.extend(last_of_call);
         let mut grouping = Grouping {
             exchanges: Vec::new(),
@@ -69,15 +67,15 @@ impl Grouping {
             out_of_order: BTreeSet::new(),
             evidence,
             last_of_call,
-            lost_writes: lost_writes(&timeline.steps, trace.nodes.len()),
+            lost_writes: lost_writes(narrator.steps, trace.nodes.len()),
         };
 
         let mut nodes = vec![Latest::default(); trace.nodes.len()];
-        for (index, step) in timeline.steps.iter().enumerate() {
-            grouping.link_messages(timeline, index);
+        for (index, step) in narrator.steps.iter().enumerate() {
+            grouping.link_messages(narrator, index);
             let joined = step
                 .node
-                .and_then(|node| grouping.exchange_to_join(timeline, index, nodes[node]));
+                .and_then(|node| grouping.exchange_to_join(narrator, index, nodes[node]));
             let exchange = joined.unwrap_or_else(|| {
                 grouping.exchanges.push(Vec::new());
                 grouping.exchanges.len() - 1
@@ -102,8 +100,8 @@ impl Grouping {
         grouping
     }
 
-    fn link_messages(&mut self, timeline: &Timeline<'_>, index: usize) {
-        let (step, messages) = (&timeline.steps[index], &timeline.trace.messages);
+    fn link_messages(&mut self, narrator: Narrator<'_>, index: usize) {
+        let (step, messages) = (&narrator.steps[index], &narrator.steps.trace.messages);
         let Input::Message(received) = step.input else {
             return;
         };
@@ -119,16 +117,16 @@ impl Grouping {
 
     fn exchange_to_join(
         &mut self,
-        timeline: &Timeline<'_>,
+        narrator: Narrator<'_>,
         index: usize,
         latest: Latest,
     ) -> Option<usize> {
-        let step = &timeline.steps[index];
+        let step = &narrator.steps[index];
         let Input::Message(received) = step.input else {
             return None;
         };
-        let message = &timeline.trace.messages[received];
-        let sender = self.exchange_of[timeline.sender(index)?];
+        let message = &narrator.steps.trace.messages[received];
+        let sender = self.exchange_of[narrator.steps.sender(index)?];
         if self.is_late[received] || message.copy_of.is_some() || latest.fault > sender {
             self.out_of_order.insert(index);
             return None;
@@ -140,7 +138,7 @@ impl Grouping {
         let needs_row = self.evidence.contains(&index)
             || self.lost_writes.contains(&index)
             || step.follows_gap
-            || timeline.follows_failure(index);
+            || narrator.focus.follows_failure(index);
         if !only_replies || needs_row {
             return None;
         }
@@ -169,8 +167,8 @@ impl Grouping {
     }
 
     /// The exchange that sent the message with which this one begins.
-    pub fn cause(&self, timeline: &Timeline<'_>, exchange: usize) -> Option<usize> {
-        Some(self.exchange_of[timeline.sender(self.first(exchange))?])
+    pub fn cause(&self, narrator: Narrator<'_>, exchange: usize) -> Option<usize> {
+        Some(self.exchange_of[narrator.steps.sender(self.first(exchange))?])
     }
 }
 

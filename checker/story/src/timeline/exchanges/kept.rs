@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formats::trace::Fate;
 
-use super::super::Timeline;
+use super::super::narrator::Narrator;
 use super::super::steps::Input;
 use super::grouping::Grouping;
 
@@ -16,20 +16,20 @@ const CITED: usize = 6;
 const FEW_FAULTS: usize = 8;
 
 /// The exchanges that no other can stand for: faults, the evidence, and the cited calls.
-pub fn kept(timeline: &Timeline<'_>, grouping: &Grouping) -> BTreeSet<usize> {
-    let cited = &timeline.blame.calls;
+pub fn kept(narrator: Narrator<'_>, grouping: &Grouping) -> BTreeSet<usize> {
+    let cited = &narrator.focus.calls;
     let ends = cited
         .iter()
         .take(CITED)
         .chain(cited.iter().rev().take(CITED));
-    let cited = BTreeSet::from_iter(ends.chain(&timeline.failed_call));
+    let cited = BTreeSet::from_iter(ends.chain(&narrator.focus.failed_call));
     let is_cited = |call: &usize| cited.contains(call);
 
     let mut kept = BTreeSet::new();
     let (mut call_of, mut followed) = (Vec::new(), BTreeMap::new());
     for exchange in 0..grouping.exchanges.len() {
         let index = grouping.first(exchange);
-        let (first, cause) = (&timeline.steps[index], grouping.cause(timeline, exchange));
+        let (first, cause) = (&narrator.steps[index], grouping.cause(narrator, exchange));
         if first.is_fault() || first.is_interrupted {
             kept.insert(exchange);
         }
@@ -55,8 +55,8 @@ pub fn kept(timeline: &Timeline<'_>, grouping: &Grouping) -> BTreeSet<usize> {
 }
 
 /// The exchanges that send or receive a duplicated, late or lost message, if there are few such.
-pub fn with_message_faults(timeline: &Timeline<'_>, grouping: &Grouping) -> BTreeSet<usize> {
-    let messages = &timeline.trace.messages;
+pub fn with_message_faults(narrator: Narrator<'_>, grouping: &Grouping) -> BTreeSet<usize> {
+    let messages = &narrator.steps.trace.messages;
     let kinds: [&dyn Fn(&usize) -> bool; 3] = [
         &|index| messages[*index].copy_of.is_some(),
         &|index| messages[*index].copy_of.is_none() && grouping.is_late[*index],
@@ -75,8 +75,8 @@ pub fn with_message_faults(timeline: &Timeline<'_>, grouping: &Grouping) -> BTre
     let mut steps = Vec::from_iter(receivers);
     let originals = hit.iter().map(|hit| messages[*hit].copy_of.unwrap_or(*hit));
     let originals = BTreeSet::from_iter(originals);
-    steps.extend((0..timeline.steps.len()).filter(|step| {
-        let mut sent = timeline.steps[*step].sent.iter();
+    steps.extend((0..narrator.steps.len()).filter(|step| {
+        let mut sent = narrator.steps[*step].sent.iter();
         sent.any(|message| originals.contains(message))
     }));
     BTreeSet::from_iter(steps.iter().map(|step| grouping.exchange_of[*step]))

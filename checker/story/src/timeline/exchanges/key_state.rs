@@ -6,15 +6,15 @@ use std::collections::BTreeSet;
 
 use formats::label::Value;
 
-use super::super::Timeline;
+use super::super::narrator::Narrator;
 use super::super::steps::Step;
 
 /// A value that is nested more deeply than this is compared as a whole.
 const DEEPEST: usize = 16;
 
 /// Whether a step changes a part of its node's memory or disk that names one of these keys.
-pub fn changes_keys(timeline: &Timeline<'_>, index: usize, keys: &BTreeSet<&str>) -> bool {
-    let step = &timeline.steps[index];
+pub fn changes_keys(narrator: Narrator<'_>, index: usize, keys: &BTreeSet<&str>) -> bool {
+    let step = &narrator.steps[index];
     if writes_keys(step, keys) {
         return true;
     }
@@ -22,7 +22,10 @@ pub fn changes_keys(timeline: &Timeline<'_>, index: usize, keys: &BTreeSet<&str>
         return false;
     }
 
-    let mut earlier = timeline.before(index).map(|(_, earlier)| &*earlier.state);
+    let mut earlier = narrator
+        .steps
+        .before(index)
+        .map(|(_, earlier)| &*earlier.state);
     let before = earlier.find(|state| !state.is_empty()).unwrap_or_default();
     differ(before, &step.state, keys, 0)
 }

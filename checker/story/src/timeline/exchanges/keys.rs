@@ -11,10 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formats::trace::Trace;
 
-use super::super::Timeline;
-use super::super::message_words::whole_words;
+use super::super::narrator::Narrator;
 use super::super::steps::Input;
-use super::super::why::{keys_in, values};
+use super::super::words::{keys_in, values, whole_words};
 use super::grouping::Grouping;
 use super::key_state::changes_keys;
 
@@ -38,11 +37,11 @@ pub fn keys_of<'t>(trace: &'t Trace, calls: &BTreeSet<usize>) -> BTreeSet<&'t st
 /// if it changes the state of a shown key, has a rare kind of message, or is the first with a
 /// kind of message that only such exchanges have.
 pub fn about_other_keys(
-    timeline: &Timeline<'_>,
+    narrator: Narrator<'_>,
     grouping: &Grouping,
     shown: &BTreeSet<&str>,
 ) -> Vec<bool> {
-    let trace = &timeline.trace;
+    let trace = &narrator.steps.trace;
     let mut found = vec![false; grouping.exchanges.len()];
     if shown.is_empty() {
         return found;
@@ -51,10 +50,10 @@ pub fn about_other_keys(
     let requests = trace.calls.iter().map(|call| &call.request);
     let all = BTreeSet::from_iter(requests.flat_map(|request| keys_in(trace, request)));
     for (exchange, steps) in grouping.exchanges.iter().enumerate() {
-        let text = traffic(timeline, steps);
+        let text = traffic(narrator, steps);
         let named = &values(&text) & &all;
         found[exchange] = if named.is_empty() {
-            let cause = grouping.cause(timeline, exchange);
+            let cause = grouping.cause(narrator, exchange);
             cause.is_some_and(|cause| found[cause])
         } else {
             named.is_disjoint(shown)
@@ -63,7 +62,7 @@ pub fn about_other_keys(
 
     let message_names = |exchange: usize| {
         let steps = grouping.exchanges[exchange].iter();
-        let sent = steps.flat_map(|step| &timeline.steps[*step].sent);
+        let sent = steps.flat_map(|step| &narrator.steps[*step].sent);
         BTreeSet::from_iter(sent.map(|message| &grouping.names[*message]))
     };
     let mut uses: BTreeMap<&String, usize> = BTreeMap::new();
@@ -80,29 +79,29 @@ pub fn about_other_keys(
         known.extend(names);
         *is_other = *is_other
             && is_ordinary
-            && !changes_any(timeline, &grouping.exchanges[exchange], shown);
+            && !changes_any(narrator, &grouping.exchanges[exchange], shown);
     }
     found
 }
 
 /// Whether one of these steps changes the state of one of the keys.
-pub fn changes_any(timeline: &Timeline<'_>, steps: &[usize], keys: &BTreeSet<&str>) -> bool {
-    !keys.is_empty() && steps.iter().any(|step| changes_keys(timeline, *step, keys))
+pub fn changes_any(narrator: Narrator<'_>, steps: &[usize], keys: &BTreeSet<&str>) -> bool {
+    !keys.is_empty() && steps.iter().any(|step| changes_keys(narrator, *step, keys))
 }
 
 /// The inputs, messages and answered requests of these steps.
-fn traffic(timeline: &Timeline<'_>, steps: &[usize]) -> String {
-    let trace = &timeline.trace;
+fn traffic(narrator: Narrator<'_>, steps: &[usize]) -> String {
+    let trace = &narrator.steps.trace;
     let message = |index: &usize| whole_words(&trace.messages[*index]);
     let request = |index: &usize| trace.calls[*index].request.clone();
 
-    let mut texts = Vec::from_iter(match &timeline.steps[steps[0]].input {
+    let mut texts = Vec::from_iter(match &narrator.steps[steps[0]].input {
         Input::Call(call) => Some(request(call)),
         Input::Message(received) => Some(message(received)),
         Input::Timer(timer) => Some(timer.clone()),
         _ => None,
     });
-    for step in steps.iter().map(|step| &timeline.steps[*step]) {
+    for step in steps.iter().map(|step| &narrator.steps[*step]) {
         texts.extend(step.sent.iter().map(message));
         texts.extend(step.answered.iter().map(request));
     }

@@ -34,14 +34,16 @@ mod similarity;
 #[cfg(test)]
 mod tests;
 mod text;
+mod worth;
 
 use std::collections::BTreeMap;
 
 use super::Timeline;
-use super::layout::{StyledLine, mark};
+use super::layout::{Columns, Mark, StyledLine};
+use crate::text::count;
 use drafts::Drafts;
 use effects::State;
-use folding::Folds;
+use folding::{Fold, Folds};
 use grouping::Grouping;
 use parts::Part;
 use text::Writer;
@@ -58,9 +60,10 @@ pub struct Exchanges {
 impl Exchanges {
     /// Groups and folds a run. The result is the same for every size of screen.
     pub fn of(timeline: &Timeline<'_>) -> Exchanges {
-        let grouping = Grouping::of(timeline);
-        let drafts = Drafts::new(timeline, &grouping);
-        let folds = rules::choose(timeline, &grouping, &|folds, most| drafts.fits(folds, most));
+        let narrator = timeline.narrator();
+        let grouping = Grouping::of(narrator);
+        let drafts = Drafts::new(narrator, &grouping);
+        let folds = rules::choose(narrator, &grouping, &|folds, most| drafts.fits(folds, most));
         let has_room_for = |state: &State| {
             folds.shown().count() <= WITH_RECEIVERS
                 && drafts.height(&drafts.in_full(&folds, *state)) <= WITH_RECEIVERS
@@ -89,6 +92,13 @@ impl Exchanges {
         &self.grouping.exchanges[exchange]
     }
 
+    /// The steps of all shown exchanges.
+    pub fn displayed(&self) -> impl Iterator<Item = usize> {
+        self.shown()
+            .flat_map(|exchange| self.steps(exchange))
+            .copied()
+    }
+
     /// The exchange that a step belongs to.
     pub fn containing(&self, step: usize) -> usize {
         self.grouping.exchange_of[step]
@@ -99,7 +109,7 @@ impl Exchanges {
         let first = self.grouping.first(exchange);
         let row = timeline.cells(first);
         let writer = Writer {
-            timeline,
+            narrator: timeline.narrator(),
             grouping: &self.grouping,
             folds: &self.folds,
             state: self.state,
@@ -108,14 +118,40 @@ impl Exchanges {
         let words =
             words.unwrap_or_else(|| writer.parts(exchange, &row, writer.body(exchange, &row)));
 
-        let columns = timeline.columns(width, &[]);
-        let mark = mark(row.style, timeline.steps[first].follows_gap);
+        let columns = Columns::new(&timeline.steps, width, &[]);
+        let mark = Mark::of(
+            row.style,
+            None,
+            timeline.steps[first].follows_gap || self.follows_cut(exchange),
+        );
         columns.with_margin(&row, mark, parts::lines(&words, columns.body_width()))
+    }
+
+    /// Whether exchanges were left out above this one only for lack of room.
+    fn follows_cut(&self, exchange: usize) -> bool {
+        let mut hidden = self.folds.reasons[..exchange]
+            .iter()
+            .rev()
+            .map_while(|reason| *reason);
+        hidden.any(|reason| reason == Fold::NoRoom)
     }
 
     /// What the shown exchanges neither display nor count, with a phrase for each reason.
     pub fn omissions(&self, timeline: &Timeline<'_>) -> Vec<String> {
-        omissions::phrases(timeline, &self.grouping, &self.folds)
+        let narrator = timeline.narrator();
+        let mut phrases = omissions::phrases(narrator, &self.grouping, &self.folds);
+        let hides_changes = |step: &usize| {
+            !effects::shows_state(narrator, &self.grouping, *step, self.state)
+                && !timeline.steps[*step].changes.is_empty()
+        };
+        let hidden = self.displayed().filter(hides_changes).count();
+        if hidden > 0 {
+            phrases.push(format!(
+                "changes of state in {}",
+                count(hidden as u64, "event")
+            ));
+        }
+        phrases
     }
 }
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use formats::label::Value;
 use formats::trace::TraceMessage;
 
-use super::super::message_words::variant;
+use super::super::words::variant;
 
 /// How the messages of one variant are used in a run.
 #[derive(Default)]

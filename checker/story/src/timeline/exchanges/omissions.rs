@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use formats::Time;
+use formats::list::joined;
 
-use super::super::Timeline;
-use super::super::cells::milliseconds;
+use super::super::narrator::Narrator;
 use super::super::steps::Input;
+use super::super::words::milliseconds;
 use super::folding::{Fold, Folds};
 use super::grouping::Grouping;
 use crate::escape::visible;
@@ -15,7 +16,7 @@ use crate::text::count;
 /// Any further calls that never arrive are only counted.
 const NAMED_CALLS: usize = 3;
 
-pub fn phrases(timeline: &Timeline<'_>, grouping: &Grouping, folds: &Folds) -> Vec<String> {
+pub fn phrases(narrator: Narrator<'_>, grouping: &Grouping, folds: &Folds) -> Vec<String> {
     let mut by_reason: BTreeMap<Fold, Vec<usize>> = BTreeMap::new();
     for (steps, reason) in grouping.exchanges.iter().zip(&folds.reasons) {
         if let Some(reason) = reason {
@@ -24,27 +25,28 @@ pub fn phrases(timeline: &Timeline<'_>, grouping: &Grouping, folds: &Folds) -> V
     }
 
     let folded = by_reason.iter();
-    let folded = folded.filter_map(|(reason, steps)| folded_steps(timeline, *reason, steps));
+    let folded = folded.filter_map(|(reason, steps)| folded_steps(narrator, *reason, steps));
     let all = folded
-        .chain(unrecorded(timeline))
-        .chain(lost_duplicates(timeline, grouping))
-        .chain(lost_calls(timeline));
+        .chain(unrecorded(narrator))
+        .chain(lost_duplicates(narrator, grouping))
+        .chain(lost_calls(narrator));
     all.map(|phrase| visible(&phrase)).collect()
 }
 
-fn folded_steps(timeline: &Timeline<'_>, reason: Fold, steps: &[usize]) -> Option<String> {
-    let steps = Vec::from_iter(steps.iter().map(|step| &timeline.steps[*step]));
+fn folded_steps(narrator: Narrator<'_>, reason: Fold, steps: &[usize]) -> Option<String> {
+    let steps = Vec::from_iter(steps.iter().map(|step| &narrator.steps[*step]));
     let subject = match reason {
         Fold::Into(_) | Fold::Start => return None,
         Fold::Early => "earlier exchanges".to_owned(),
         Fold::ReplyToRepeat => "replies to repeats".to_owned(),
         Fold::OtherKeys => "other keys".to_owned(),
         Fold::IdleTimer => "timers that change and send nothing".to_owned(),
+        Fold::NoRoom => "other exchanges, at each ⋮".to_owned(),
         Fold::AfterFailure => "what follows the failure".to_owned(),
         Fold::OtherNodes => {
             let nodes = BTreeSet::from_iter(steps.iter().filter_map(|step| step.node));
-            let names = Vec::from_iter(nodes.iter().map(|node| &*timeline.trace.nodes[*node]));
-            format!("the uninvolved {}", names.join(" "))
+            let names = nodes.iter().map(|node| &narrator.steps.trace.nodes[*node]);
+            format!("the uninvolved {}", joined(names, " "))
         }
     };
 
@@ -63,9 +65,9 @@ fn folded_steps(timeline: &Timeline<'_>, reason: Fold, steps: &[usize]) -> Optio
 }
 
 /// A long run has gaps, and a check can make a node send without a recorded call.
-fn unrecorded(timeline: &Timeline<'_>) -> Option<String> {
-    let sent = BTreeSet::from_iter(timeline.steps.iter().flat_map(|step| &step.sent));
-    let messages = timeline.trace.messages.iter().enumerate();
+fn unrecorded(narrator: Narrator<'_>) -> Option<String> {
+    let sent = BTreeSet::from_iter(narrator.steps.iter().flat_map(|step| &step.sent));
+    let messages = narrator.steps.trace.messages.iter().enumerate();
     let others =
         messages.filter(|(index, message)| message.copy_of.is_none() && !sent.contains(index));
     let mut times = Vec::from_iter(others.map(|(_, message)| message.sent));
@@ -74,7 +76,7 @@ fn unrecorded(timeline: &Timeline<'_>) -> Option<String> {
         number => format!("at least {}, ", count(number as u64, "message")),
     };
 
-    let gaps = timeline.steps.windows(2).filter(|pair| pair[1].follows_gap);
+    let gaps = narrator.steps.windows(2).filter(|pair| pair[1].follows_gap);
     times.extend(gaps.flatten().map(|step| step.at));
     let period = period(times.into_iter())?;
     Some(format!(
@@ -82,8 +84,8 @@ fn unrecorded(timeline: &Timeline<'_>) -> Option<String> {
     ))
 }
 
-fn lost_duplicates(timeline: &Timeline<'_>, grouping: &Grouping) -> Option<String> {
-    let messages = timeline.trace.messages.iter().zip(&grouping.handler);
+fn lost_duplicates(narrator: Narrator<'_>, grouping: &Grouping) -> Option<String> {
+    let messages = narrator.steps.trace.messages.iter().zip(&grouping.handler);
     let lost = messages
         .filter(|(message, handler)| message.copy_of.is_some() && handler.is_none())
         .count();
@@ -95,10 +97,10 @@ fn lost_duplicates(timeline: &Timeline<'_>, grouping: &Grouping) -> Option<Strin
     })
 }
 
-fn lost_calls(timeline: &Timeline<'_>) -> Option<String> {
-    let trace = &timeline.trace;
+fn lost_calls(narrator: Narrator<'_>) -> Option<String> {
+    let trace = &narrator.steps.trace;
     let mut lost = BTreeMap::from_iter(trace.calls.iter().enumerate());
-    for step in &timeline.steps {
+    for step in narrator.steps.iter() {
         if let Input::Call(call) = step.input {
             lost.remove(&call);
         }

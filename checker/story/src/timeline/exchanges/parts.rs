@@ -2,8 +2,8 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use super::super::cells::Style;
 use super::super::layout::{StyledLine, hanging, width};
+use super::super::narrator::Style;
 use super::records::fields;
 
 /// A part of an exchange. It continues the line before it if it fits there and has a `separator`.

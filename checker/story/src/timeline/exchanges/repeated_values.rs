@@ -8,9 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formats::trace::Trace;
 
-use super::super::cells::Style;
-use super::super::message_words::variant;
-use super::super::why::{keys_in, values};
+use super::super::narrator::Style;
+use super::super::words::{keys_in, values, variant};
 use super::parts::Part;
 use super::records::{Record, Syntax, groups, is_in_name};
 

@@ -3,18 +3,21 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::super::Timeline;
+use formats::order::OrderBy;
+
+use super::super::narrator::Narrator;
 use super::super::steps::{Input, Step};
-use super::super::why::keys_in;
+use super::super::words::keys_in;
 use super::folding::{Fold, Folds};
 use super::grouping::Grouping;
 use super::kept::{kept, with_message_faults};
 use super::keys::{about_other_keys, changes_any, keys_of};
 use super::similarity::Likeness;
+use super::worth::{Worth, worth};
 
 /// Each rule applies if those before it leave more than this many lines. The later ones can hide
 /// a step that matters, so a long story is better than using them early.
-const RULES: [(usize, Rule); 17] = [
+const RULES: [(usize, Rule); 16] = [
     (0, Rule::Frequent(Likeness::OtherNumbers, 24)),
     (30, Rule::QuietTimers),
     (40, Rule::Stall(Likeness::OtherChanges)),
@@ -29,10 +32,12 @@ const RULES: [(usize, Rule); 17] = [
     (80, Rule::Frequent(Likeness::SameKinds, 10)),
     (90, Rule::BriefRestarts),
     (100, Rule::Frequent(Likeness::SameKinds, 5)),
-    (130, Rule::OtherKeys),
-    (160, Rule::Frequent(Likeness::SameKinds, 3)),
-    (260, Rule::Last(80)),
+    (LONGEST, Rule::OtherKeys),
+    (LONGEST, Rule::Frequent(Likeness::SameKinds, 3)),
 ];
+
+/// The most lines of exchanges. With what surrounds them, a report has about 150.
+const LONGEST: usize = 115;
 
 /// An exchange that occurs this often is a turn of a loop.
 const TURNS: usize = 3;
@@ -42,6 +47,8 @@ const FEW_CHANGES: usize = 24;
 const FEW_NOTES: usize = 7;
 /// In a run with at most this many calls, none is folded for being early.
 const FEW_CALLS: usize = 12;
+/// Each attempt to make room folds one in so many of the remaining exchanges.
+const BATCHES: usize = 10;
 
 #[derive(Clone, Copy)]
 enum Rule {
@@ -61,34 +68,32 @@ enum Rule {
     Preparation,
     /// A restart only names the fields whose changes are long.
     BriefRestarts,
-    /// Folds what precedes the last so many exchanges.
-    Last(usize),
 }
 
 /// Folds a run. `fits` says whether the shown exchanges take at most so many lines.
 pub fn choose(
-    timeline: &Timeline<'_>,
+    narrator: Narrator<'_>,
     grouping: &Grouping,
     fits: &dyn Fn(&Folds, usize) -> bool,
 ) -> Folds {
-    let mut kept = kept(timeline, grouping);
-    let folds = Folds::of(timeline, grouping, &kept);
-    kept.extend(with_message_faults(timeline, grouping));
+    let mut kept = kept(narrator, grouping);
+    let folds = Folds::of(narrator, grouping, &kept);
+    kept.extend(with_message_faults(narrator, grouping));
 
     let mut effects = vec![Vec::new(); grouping.exchanges.len()];
     for exchange in 0..grouping.exchanges.len() {
-        if let Some(cause) = grouping.cause(timeline, exchange) {
+        if let Some(cause) = grouping.cause(narrator, exchange) {
             effects[cause].push(exchange);
         }
     }
 
     let mut folder = Folder {
-        timeline,
+        narrator,
         grouping,
         folds,
         kept,
         effects,
-        keys: keys_of(&timeline.trace, &timeline.blame.calls),
+        keys: keys_of(&narrator.steps.trace, &narrator.focus.calls),
         key_changes: OnceCell::new(),
     };
     for (most, rule) in RULES {
@@ -97,11 +102,12 @@ pub fn choose(
         }
         folder.apply(rule);
     }
+    folder.make_room(&|folds| fits(folds, LONGEST));
     folder.folds
 }
 
 struct Folder<'f> {
-    timeline: &'f Timeline<'f>,
+    narrator: Narrator<'f>,
     grouping: &'f Grouping,
     folds: Folds,
     kept: BTreeSet<usize>,
@@ -114,19 +120,20 @@ struct Folder<'f> {
 
 impl<'f> Folder<'f> {
     fn apply(&mut self, rule: Rule) {
-        let timeline = self.timeline;
-        let cited = &timeline.blame.calls;
+        let narrator = self.narrator;
+        let cited = &narrator.focus.calls;
         match rule {
             Rule::Frequent(likeness, least) => self.fold_frequent(likeness, least),
             Rule::QuietTimers => {
                 self.fold_quiet_timers();
                 self.fold_replies_to_repeats();
             }
-            Rule::Stall(likeness) if timeline.has_timed_out() => self.fold_stall(likeness),
+            Rule::Stall(likeness) if narrator.focus.has_timed_out => self.fold_stall(likeness),
             Rule::KeysOfCheck if !cited.is_empty() => {
-                let planned = (0..timeline.trace.calls.len()).filter(|call| self.is_planned(*call));
+                let planned =
+                    (0..narrator.steps.trace.calls.len()).filter(|call| self.is_planned(*call));
                 let calls = cited.iter().copied().chain(planned).collect();
-                self.fold_other_keys(&keys_of(&timeline.trace, &calls));
+                self.fold_other_keys(&keys_of(&narrator.steps.trace, &calls));
             }
             Rule::OtherKeys => self.fold_other_keys(&self.keys.clone()),
             Rule::Startup if !self.keys.is_empty() => {
@@ -139,10 +146,6 @@ impl<'f> Folder<'f> {
                 self.fold_before(self.all().find(|exchange| self.ends_preparation(*exchange)));
             }
             Rule::BriefRestarts => self.folds.has_brief_restarts = true,
-            Rule::Last(count) => {
-                let shown = Vec::from_iter(self.folds.shown());
-                self.fold_before(shown.iter().rev().nth(count - 1).copied());
-            }
             Rule::Stall(_) | Rule::KeysOfCheck | Rule::Startup | Rule::Preparation => {}
         }
     }
@@ -152,15 +155,15 @@ impl<'f> Folder<'f> {
     }
 
     fn first(&self, exchange: usize) -> &'f Step {
-        &self.timeline.steps[self.grouping.first(exchange)]
+        &self.narrator.steps[self.grouping.first(exchange)]
     }
 
     fn is_planned(&self, call: usize) -> bool {
-        self.timeline.trace.calls[call].client.is_planned()
+        self.narrator.steps.trace.calls[call].client.is_planned()
     }
 
     fn ends_preparation(&self, exchange: usize) -> bool {
-        let trace = &self.timeline.trace;
+        let trace = &self.narrator.steps.trace;
         let Input::Call(call) = self.first(exchange).input else {
             return false;
         };
@@ -172,7 +175,7 @@ impl<'f> Folder<'f> {
         let key_changes = self.key_changes.get_or_init(|| {
             let changing = self.folds.shown().filter(|exchange| {
                 changes_any(
-                    self.timeline,
+                    self.narrator,
                     &self.grouping.exchanges[*exchange],
                     &self.keys,
                 )
@@ -192,18 +195,18 @@ impl<'f> Folder<'f> {
     /// Whether an exchange is what a blamed node repeats after the last fault, while time runs out.
     fn is_stuck(&self, exchange: usize) -> bool {
         let node = self.first(exchange).node;
-        self.timeline.has_timed_out()
-            && node.is_some_and(|node| self.timeline.blame.nodes.contains(&node))
+        self.narrator.focus.has_timed_out
+            && node.is_some_and(|node| self.narrator.focus.nodes.contains(&node))
             && self.is_steady(exchange)
             && Some(self.grouping.first(exchange)) > self.before_stall()
     }
 
     /// The last fault, or the call that waits if that is later.
     fn before_stall(&self) -> Option<usize> {
-        let mut recorded = self.timeline.steps[..self.timeline.recorded].iter();
+        let mut recorded = self.narrator.steps.recorded().iter();
         recorded
             .rposition(Step::is_fault)
-            .max(self.timeline.failed_request())
+            .max(self.narrator.focus.failed_request)
     }
 
     fn fold_frequent(&mut self, likeness: Likeness, least: usize) {
@@ -248,7 +251,7 @@ impl<'f> Folder<'f> {
 
         for mut turns in turns.into_values() {
             // The turn that repeats until time runs out shows where the run is stuck.
-            if self.timeline.has_timed_out() && turns.len() > 1 {
+            if self.narrator.focus.has_timed_out && turns.len() > 1 {
                 turns.pop();
             }
             let series = Vec::from_iter(turns.chunk_by(|_, next| self.is_quiet(*next)));
@@ -263,7 +266,7 @@ impl<'f> Folder<'f> {
     fn is_quiet(&self, exchange: usize) -> bool {
         let Grouping { is_reply, .. } = self.grouping;
         let are_steps_quiet = self.grouping.exchanges[exchange].iter().all(|step| {
-            let step = &self.timeline.steps[*step];
+            let step = &self.narrator.steps[*step];
             let only_replies = step.sent.iter().all(|sent| is_reply[*sent]);
             let is_quiet = match step.input {
                 Input::Timer(_) => !step.has_changed(),
@@ -283,7 +286,7 @@ impl<'f> Folder<'f> {
     /// A message that another step overtakes has its own row, even if its sender's is folded.
     fn fold_replies_to_repeats(&mut self) {
         for exchange in Vec::from_iter(self.folds.shown()) {
-            let cause = self.grouping.cause(self.timeline, exchange);
+            let cause = self.grouping.cause(self.narrator, exchange);
             let reason = cause.and_then(|cause| self.folds.reasons[cause]);
             if matches!(reason, Some(Fold::Into(_) | Fold::ReplyToRepeat))
                 && self.folds.repeats[exchange].is_empty()
@@ -315,7 +318,7 @@ impl<'f> Folder<'f> {
     }
 
     fn fold_other_keys(&mut self, shown: &BTreeSet<&str>) {
-        let is_other = about_other_keys(self.timeline, self.grouping, shown);
+        let is_other = about_other_keys(self.narrator, self.grouping, shown);
         self.folds.fold_where(Fold::OtherKeys, |exchange| {
             is_other[exchange] && !self.kept.contains(&exchange)
         });
@@ -325,7 +328,7 @@ impl<'f> Folder<'f> {
     fn fold_before(&mut self, end: Option<usize>) {
         let Some(end) = end else { return };
         let scene = self.scene_at(end);
-        let has_few_calls = self.timeline.trace.calls.len() <= FEW_CALLS;
+        let has_few_calls = self.narrator.steps.trace.calls.len() <= FEW_CALLS;
         let is_folded = |exchange: &usize| {
             let first = self.first(*exchange);
             let has_row = self.is_kept(*exchange) && !first.is_fault()
@@ -338,12 +341,33 @@ impl<'f> Folder<'f> {
             .fold_where(Fold::Early, |exchange| folded.contains(&exchange));
     }
 
+    /// Folds the least telling exchanges, from the earliest, until the story fits.
+    fn make_room(&mut self, fits: &dyn Fn(&Folds) -> bool) {
+        if fits(&self.folds) {
+            return;
+        }
+        let worth = worth(self.narrator, self.grouping, &self.folds, &|it| {
+            self.is_kept(it)
+        });
+        let mut candidates =
+            Vec::from_iter(self.folds.shown().filter(|it| worth[*it] < Worth::Evidence));
+        candidates.order_by_key(|exchange| worth[*exchange]);
+
+        // Writing a draft takes long, so there are only a few.
+        let mut rest = &candidates[..];
+        while !rest.is_empty() && !fits(&self.folds) {
+            let batch;
+            (batch, rest) = rest.split_at(rest.len().div_ceil(BATCHES));
+            self.folds.fold_all(batch, Fold::NoRoom);
+        }
+    }
+
     /// The faults that are in force at an exchange, and each node's last crash, restart and note.
     fn scene_at(&self, end: usize) -> BTreeSet<usize> {
         let (mut in_force, mut latest) = (BTreeSet::new(), BTreeMap::new());
         for exchange in 0..end {
             let step = self.first(exchange);
-            if let Some(span) = step.span.map(|span| &self.timeline.trace.spans[span]) {
+            if let Some(span) = step.span.map(|span| &self.narrator.steps.trace.spans[span]) {
                 in_force.extend((span.until >= self.first(end).at).then_some(exchange));
             }
 

@@ -4,10 +4,10 @@ use std::collections::{BTreeSet, HashMap};
 
 use formats::trace::Trace;
 
-use super::super::Timeline;
-use super::super::cells::fate;
 use super::super::loops::{behavior, input_and_output};
+use super::super::narrator::Narrator;
 use super::super::steps::Step;
+use super::super::words::fate;
 use super::grouping::Grouping;
 
 /// Listing the changes of a step is slow. In a run with more steps than this, it is done only for
@@ -31,10 +31,10 @@ pub enum Likeness {
 pub struct Classes([Vec<usize>; 4]);
 
 impl Classes {
-    pub fn of(timeline: &Timeline<'_>, grouping: &Grouping) -> Classes {
-        let trace = &timeline.trace;
+    pub fn of(narrator: Narrator<'_>, grouping: &Grouping) -> Classes {
+        let trace = &narrator.steps.trace;
         let active = grouping.exchanges.iter();
-        let active = Vec::from_iter(active.map(|steps| active_steps(timeline, steps)));
+        let active = Vec::from_iter(active.map(|steps| active_steps(narrator, steps)));
         let traffic = Vec::from_iter(active.iter().map(|steps| traffic(trace, steps)));
         let mut occurrences: HashMap<&str, usize> = HashMap::new();
         for text in &traffic {
@@ -44,7 +44,7 @@ impl Classes {
         let mut known: [HashMap<String, usize>; 4] = Default::default();
         let mut classes: [Vec<usize>; 4] = Default::default();
         for (exchange, (steps, traffic)) in active.iter().zip(&traffic).enumerate() {
-            let is_compared = timeline.steps.len() <= COMPARED || occurrences[&**traffic] > 1;
+            let is_compared = narrator.steps.len() <= COMPARED || occurrences[&**traffic] > 1;
             let exact = is_compared
                 .then(|| String::from_iter(steps.iter().map(|step| behavior(trace, step))));
             let masked = exact.as_deref().map(without_numbers);
@@ -78,10 +78,10 @@ impl Classes {
 
 /// The first step of an exchange, and the others that do something. A callback that ignores its
 /// message may belong to another round.
-fn active_steps<'t>(timeline: &'t Timeline<'_>, steps: &[usize]) -> Vec<&'t Step> {
-    let others = steps[1..].iter().map(|step| &timeline.steps[*step]);
+fn active_steps<'t>(narrator: Narrator<'t>, steps: &[usize]) -> Vec<&'t Step> {
+    let others = steps[1..].iter().map(|step| &narrator.steps[*step]);
     let active = others.filter(|step| step.has_spoken() || step.has_changed());
-    Vec::from_iter([&timeline.steps[steps[0]]].into_iter().chain(active))
+    Vec::from_iter([&narrator.steps[steps[0]]].into_iter().chain(active))
 }
 
 fn traffic(trace: &Trace, steps: &[&Step]) -> String {

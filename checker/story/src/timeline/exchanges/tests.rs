@@ -6,10 +6,9 @@ use std::mem::discriminant;
 use formats::trace::{EventKind, Fate, Trace};
 use unicode_width::UnicodeWidthStr;
 
-use super::super::Line;
-use super::super::message_words::variant;
 use super::super::steps::{Input, Step};
 use super::super::tests::{ALL, recorded, text};
+use super::super::words::variant;
 use super::random_runs::random_run;
 use super::*;
 
@@ -20,7 +19,7 @@ fn runs() -> impl Iterator<Item = Trace> {
 
 fn words(timeline: &Timeline<'_>, exchanges: &Exchanges, exchange: usize, width: usize) -> String {
     let lines = exchanges.lines(timeline, exchange, width);
-    text(lines.into_iter().map(Line::from).collect())
+    text(lines)
 }
 
 pub(super) fn told(trace: &Trace, width: usize) -> String {
@@ -62,7 +61,9 @@ fn every_message_call_and_fault_is_displayed_or_counted() {
                 .iter()
                 .map(|step| &timeline.steps[*step])
         };
-        let omitted = exchanges.omissions(&timeline).join("; ");
+        let mut omitted = exchanges.omissions(&timeline);
+        omitted.retain(|phrase| !phrase.starts_with("changes of state"));
+        let omitted = omitted.join("; ");
         let [mut messages, mut calls, mut steps] =
             ["message", "call", "event"].map(|noun| counted(&omitted, noun));
 
@@ -99,7 +100,7 @@ fn every_message_call_and_fault_is_displayed_or_counted() {
         assert_eq!(steps + starts.count(), timeline.step_count(), "{omitted}");
         reasons.extend(exchanges.folds.reasons.iter().flatten().map(discriminant));
     }
-    assert!(reasons.len() == 8, "the runs have only {reasons:?}");
+    assert!(reasons.len() == 9, "the runs have only {reasons:?}");
 }
 
 fn assert_is_displayed(trace: &Trace, grouping: &Grouping, step: &Step, shown: &str) {
@@ -127,14 +128,14 @@ fn assert_is_displayed(trace: &Trace, grouping: &Grouping, step: &Step, shown: &
 fn nothing_precedes_its_cause() {
     for trace in runs() {
         let timeline = Timeline::of(&trace).unwrap();
-        let grouping = Grouping::of(&timeline);
+        let grouping = Grouping::of(timeline.narrator());
         let place = |step: usize| (grouping.exchange_of[step], step);
         for (index, step) in timeline.steps.iter().enumerate() {
             assert!(
                 step.source
                     .is_none_or(|source| place(source) < place(index))
             );
-            for (earlier, other) in timeline.before(index) {
+            for (earlier, other) in timeline.steps.before(index) {
                 let is_dependent = other.has_changed()
                     || other.is_fault()
                     || step.has_changed() && other.has_spoken();

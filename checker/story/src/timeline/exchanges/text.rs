@@ -4,16 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use formats::Time;
 use formats::label::Value;
+use formats::list::joined;
 use formats::order::OrderBy;
 use formats::trace::Fate;
 
-use super::super::Timeline;
-use super::super::cells::{Cells, Style, fate, milliseconds, short_ids};
 use super::super::changes::{elide, length};
-use super::super::message_words::whole_words;
-use super::super::row::named;
+use super::super::narrator::{Cells, Narrator, Style};
 use super::super::steps::Input;
-use super::super::why::values;
+use super::super::words::{fate, milliseconds, named, short_ids, values, whole_words};
 use super::abbreviation::{with_compact_id, without_echo, without_empty_fields, without_wrapper};
 use super::effects::{self, State};
 use super::folding::Folds;
@@ -36,7 +34,7 @@ const NEARBY: usize = 4;
 const SLOW: u64 = 2_000;
 
 pub struct Writer<'w> {
-    pub timeline: &'w Timeline<'w>,
+    pub narrator: Narrator<'w>,
     pub grouping: &'w Grouping,
     pub folds: &'w Folds,
     pub state: State,
@@ -50,9 +48,9 @@ impl Writer<'_> {
         parts.extend(body);
         parts.extend(self.repeats(exchange));
         if self.grouping.last_of_call == Some(self.grouping.first(exchange))
-            && let Some(call) = self.timeline.failed_call
+            && let Some(call) = self.narrator.focus.failed_call
         {
-            let request = self.displayed(&self.timeline.trace.calls[call].request);
+            let request = self.displayed(&self.narrator.steps.trace.calls[call].request);
             let text = format!("(the last recorded event that follows from {request})");
             parts.push(Part {
                 separator: None,
@@ -70,7 +68,7 @@ impl Writer<'_> {
     pub fn body(&self, exchange: usize, row: &Cells) -> Vec<Part> {
         let first = self.grouping.first(exchange);
         let effects = effects::of_first_step(
-            self.timeline,
+            self.narrator,
             self.grouping,
             first,
             self.state,
@@ -90,7 +88,7 @@ impl Writer<'_> {
         let separator = if parts.is_empty() { " " } else { "; " };
         parts.extend(self.messages(exchange, separator));
         if self.state >= State::AtReceivers {
-            let later = effects::of_later_steps(self.timeline, self.grouping, exchange, self.state);
+            let later = effects::of_later_steps(self.narrator, self.grouping, exchange, self.state);
             parts.extend(later.into_iter().map(|text| Part {
                 separator: None,
                 indent: 3,
@@ -105,12 +103,12 @@ impl Writer<'_> {
     }
 
     fn displayed(&self, text: &str) -> String {
-        short_ids(&named(&self.timeline.trace, text))
+        short_ids(&named(&self.narrator.steps.trace, text))
     }
 
     /// What sets an exchange off.
     fn input(&self, exchange: usize, row: &Cells) -> Vec<Part> {
-        let trace = &self.timeline.trace;
+        let trace = &self.narrator.steps.trace;
         let part = |text: String| Part {
             indent: 0,
             ..Part::new(row.style, text)
@@ -119,7 +117,7 @@ impl Writer<'_> {
             return vec![part(text)];
         }
 
-        let index = match self.timeline.steps[self.grouping.first(exchange)].input {
+        let index = match self.narrator.steps[self.grouping.first(exchange)].input {
             Input::Message(index) => index,
             Input::Timer(_) => return vec![part(with_compact_id(&row.input))],
             _ => return vec![part(row.input.clone())],
@@ -143,12 +141,12 @@ impl Writer<'_> {
 
     /// A message need not be repeated if it is nearby, and no other could be meant.
     fn short_input(&self, exchange: usize) -> Option<String> {
-        let (trace, steps) = (&self.timeline.trace, &self.timeline.steps);
+        let (trace, steps) = (&self.narrator.steps.trace, &self.narrator.steps);
         let first = self.grouping.first(exchange);
         let Input::Message(index) = steps[first].input else {
             return None;
         };
-        let cause = self.grouping.cause(self.timeline, exchange)?;
+        let cause = self.grouping.cause(self.narrator, exchange)?;
         let since = (cause..exchange).filter(|other| self.folds.is_shown(*other));
         let since = Vec::from_iter(since.take(NEARBY + 1));
         let message = &trace.messages[index];
@@ -178,7 +176,7 @@ impl Writer<'_> {
 
     /// Each message of the first step, followed by its replies in the order in which they arrive.
     fn messages(&self, exchange: usize, separator: &'static str) -> Vec<Part> {
-        let (steps, messages) = (&self.timeline.steps, &self.timeline.trace.messages);
+        let (steps, messages) = (&self.narrator.steps, &self.narrator.steps.trace.messages);
         let is_same =
             |one: &usize, other: &usize| messages[*one].contents == messages[*other].contents;
         let first = &steps[self.grouping.first(exchange)];
@@ -226,8 +224,8 @@ impl Writer<'_> {
             return sends;
         }
 
-        let trace = &self.timeline.trace;
-        let keys = keys_of(trace, &self.timeline.blame.calls);
+        let trace = &self.narrator.steps.trace;
+        let keys = keys_of(trace, &self.narrator.focus.calls);
         let mut seen: BTreeMap<&str, usize> = BTreeMap::new();
         let mut with_key = 0;
         sends.retain(|copies| {
@@ -249,7 +247,7 @@ impl Writer<'_> {
         } = self.grouping;
         let handlers = requests.iter().filter_map(|request| handler[*request]);
         let own = handlers.filter(|step| exchange_of[*step] == exchange);
-        let replies = own.flat_map(|step| &self.timeline.steps[step].sent);
+        let replies = own.flat_map(|step| &self.narrator.steps[step].sent);
         let by_arrival = replies.map(|reply| (handler[*reply].unwrap_or(usize::MAX), *reply));
         BTreeSet::from_iter(by_arrival)
             .into_iter()
@@ -258,7 +256,7 @@ impl Writer<'_> {
     }
 
     fn message(&self, route: String, words: &str, copies: &[usize]) -> Part {
-        let messages = &self.timeline.trace.messages;
+        let messages = &self.narrator.steps.trace.messages;
         let is_hit = copies.iter().any(|copy| !fate(&messages[*copy]).is_empty());
         let style = if is_hit { Style::Fault } else { Style::Output };
         Part {
@@ -274,7 +272,7 @@ impl Writer<'_> {
             words = without_wrapper(&words, &self.grouping.names[index]).unwrap_or(words);
         }
         if words.chars().count() > MESSAGE {
-            let contents = Value::of(&self.timeline.trace.messages[index].contents);
+            let contents = Value::of(&self.narrator.steps.trace.messages[index].contents);
             words = elide(&words, MESSAGE) + &length(&contents);
         }
         self.displayed(&words)
@@ -284,26 +282,26 @@ impl Writer<'_> {
     fn nodes(&self, copies: &[usize], node: impl Fn(usize) -> usize) -> String {
         let names = copies
             .iter()
-            .map(|copy| self.timeline.trace.nodes[node(*copy)].as_str());
+            .map(|copy| self.narrator.steps.trace.nodes[node(*copy)].as_str());
         let remarks = Vec::from_iter(copies.iter().map(|copy| self.remark(*copy)));
         if let [Some(first), _, ..] = &remarks[..]
             && remarks.iter().all(|remark| *remark == remarks[0])
         {
-            return format!("{} (all {first})", Vec::from_iter(names).join(" "));
+            return format!("{} (all {first})", joined(names, " "));
         }
 
         let names = names.zip(remarks).map(|(name, remark)| match remark {
             Some(remark) => format!("{name}({remark})"),
             None => name.to_owned(),
         });
-        Vec::from_iter(names).join(" ")
+        joined(names, " ")
     }
 
     fn remark(&self, index: usize) -> Option<String> {
-        let message = &self.timeline.trace.messages[index];
+        let message = &self.narrator.steps.trace.messages[index];
         // A fault that begins while the message is in flight has its row further down.
         let blocked = |word: &str, at: Time| {
-            let mut spans = self.timeline.trace.spans.iter();
+            let mut spans = self.narrator.steps.trace.spans.iter();
             if spans.any(|span| Some(span.events_before) > message.cause && span.from <= at) {
                 format!("{word} at {}", milliseconds(at))
             } else {
@@ -320,7 +318,7 @@ impl Writer<'_> {
             (Fate::Delivered(at), Some(step)) => {
                 let is_slow = at.as_micros().saturating_sub(message.sent.as_micros()) > SLOW;
                 let is_elsewhere = self.grouping.out_of_order.contains(&step)
-                    || self.timeline.follows_failure(step);
+                    || self.narrator.focus.follows_failure(step);
                 return (is_slow || is_elsewhere).then(|| format!("at {}", milliseconds(at)));
             }
         };
@@ -341,10 +339,10 @@ impl Writer<'_> {
             Likeness::SameKinds => " with other values or nodes",
         };
 
-        let steps = &self.timeline.steps[self.grouping.first(exchange)..=last];
+        let steps = &self.narrator.steps[self.grouping.first(exchange)..=last];
         let has_gap = steps[1..].iter().any(|step| step.follows_gap);
         let least = if has_gap { "+" } else { "" };
-        let until = milliseconds(self.timeline.steps[last].at);
+        let until = milliseconds(self.narrator.steps[last].at);
         let text = format!("↻ {}{least} more{how} until {until} ms", repeats.len());
         Some(Part {
             separator: Some("  "),

@@ -1,20 +1,152 @@
 //! The steps of a trace: one for each callback, crash, and beginning or end of a fault.
 
+mod changes;
 mod events;
 mod spans;
+mod writes;
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
+use std::ops::Deref;
 use std::sync::Arc;
 
 use formats::Time;
+use formats::callbacks::callbacks;
 use formats::label::label;
 use formats::order::OrderBy;
-use formats::trace::{Trace, TraceTimer};
+use formats::selection::Blame;
+use formats::trace::{Trace, TraceSpanKind, TraceTimer};
 
-use super::step_changes::StepChanges;
-use super::writes::Writes;
+use crate::validate::can_be_drawn;
+use changes::StepChanges;
+pub use writes::Writes;
 
-pub use spans::has_ended;
+/// A trace with its steps, in order. If the promise broke in no callback, the last step is the end of the run.
+pub struct Steps<'t> {
+    pub trace: Cow<'t, Trace>,
+    all: Vec<Step>,
+    /// The number of steps without the end of the run.
+    recorded: usize,
+    /// The step of each callback.
+    callbacks: Vec<usize>,
+}
+
+impl<'t> Steps<'t> {
+    /// The steps of a run, and where its failure points. `None` if it has no events, or cannot be drawn.
+    pub fn of(trace: Cow<'t, Trace>) -> Option<(Steps<'t>, Blame)> {
+        if trace.events.is_empty() || !can_be_drawn(&trace) {
+            return None;
+        }
+
+        let (mut all, found) = (recorded_steps(&trace), callbacks(&trace));
+        let numbers = found.iter().map(|callback| at_event(&all, callback.event));
+        let callbacks: Vec<usize> = numbers.collect::<Option<_>>()?;
+        for (callback, step) in found.iter().zip(&callbacks) {
+            all[*step].source = callback.source.map(|source| callbacks[source]);
+        }
+
+        let (blame, recorded) = (Blame::of(&trace, &found), all.len());
+        if let (Some(at), None) = (trace.violation, blame.wrong) {
+            let node = blame.nodes.first().copied();
+            let last = all
+                .iter()
+                .rfind(|it| it.node == node && !it.state.is_empty());
+            let input = Input::Fault("the check fails".to_owned());
+            all.push(Step {
+                state: last.map(|last| Arc::clone(&last.state)).unwrap_or_default(),
+                ..Step::new(at, trace.events.len(), node, input)
+            });
+        }
+
+        let steps = Steps {
+            trace,
+            all,
+            recorded,
+            callbacks,
+        };
+        Some((steps, blame))
+    }
+
+    /// The steps without the end of the run.
+    pub fn recorded(&self) -> &[Step] {
+        &self.all[..self.recorded]
+    }
+
+    /// The step for the end of the run, if there is one.
+    pub fn end(&self) -> Option<usize> {
+        (self.recorded < self.all.len()).then_some(self.recorded)
+    }
+
+    pub fn is_end(&self, step: usize) -> bool {
+        self.end() == Some(step)
+    }
+
+    pub fn of_callback(&self, number: usize) -> Option<usize> {
+        self.callbacks.get(number).copied()
+    }
+
+    /// The step in which a call arrives.
+    pub fn request(&self, call: usize) -> Option<usize> {
+        self.iter().position(|step| step.input == Input::Call(call))
+    }
+
+    /// The step at which a span begins.
+    pub fn beginning(&self, index: usize) -> Option<usize> {
+        let span = &self.trace.spans[index];
+        self.iter().position(|step| match span.what {
+            TraceSpanKind::Down { node } => {
+                matches!(step.input, Input::Crash(_))
+                    && (step.node, step.at) == (Some(node), span.from)
+            }
+            _ => step.span == Some(index),
+        })
+    }
+
+    /// The earlier steps of a step's node, from the latest.
+    pub fn before(&self, index: usize) -> impl Iterator<Item = (usize, &Step)> {
+        let node = self[index].node;
+        self[..index]
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(move |(_, it)| node.is_none() || it.node == node)
+    }
+
+    /// The step that sent the message which a step handles, if it is recorded.
+    pub fn sender(&self, index: usize) -> Option<usize> {
+        let step = &self[index];
+        let Input::Message(message) = step.input else {
+            return None;
+        };
+        let sent = self.trace.messages[message].sent;
+        step.source
+            .filter(|source| *source < index && self[*source].at == sent)
+    }
+
+    /// The last earlier step that changed a step's node.
+    pub fn last_change(&self, index: usize) -> Option<usize> {
+        self.before(index)
+            .find(|(_, it)| it.has_changed())
+            .map(|(index, _)| index)
+    }
+
+    /// Whether a step's node goes down then or later.
+    pub fn crashes_after(&self, step: &Step) -> bool {
+        self.trace.spans.iter().any(|span| {
+            let is_own_crash =
+                matches!(span.what, TraceSpanKind::Down { node } if Some(node) == step.node);
+            is_own_crash && span.from >= step.at
+        })
+    }
+}
+
+impl Deref for Steps<'_> {
+    type Target = [Step];
+
+    fn deref(&self) -> &[Step] {
+        &self.all
+    }
+}
 
 /// What a step begins with.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -149,18 +281,34 @@ impl Step {
         }
     }
 
+    /// What it did with each of its timers last.
+    pub fn final_timers(&self) -> impl Iterator<Item = &TraceTimer> {
+        let is_final = |(place, own): &(usize, &TraceTimer)| {
+            self.timers[place + 1..]
+                .iter()
+                .all(|later| later.timer != own.timer)
+        };
+        self.timers
+            .iter()
+            .enumerate()
+            .filter(is_final)
+            .map(|(_, timer)| timer)
+    }
+
     /// Whether it sent a message or an answer.
     pub fn has_spoken(&self) -> bool {
         !(self.sent.is_empty() && self.answered.is_empty())
     }
 }
 
-/// The steps of a trace that can be drawn, in order.
-pub fn steps(trace: &Trace) -> Vec<Step> {
+fn recorded_steps(trace: &Trace) -> Vec<Step> {
     let mut steps = events::steps(trace);
     for (index, message) in trace.messages.iter().enumerate() {
         let sender = message.cause.and_then(|cause| at_event(&steps, cause));
-        if let Some(sender) = sender.filter(|_| message.copy_of.is_none()) {
+        // A trace credits what a check's unrecorded call sends to the callback before it.
+        let is_own =
+            |sender: &usize| message.copy_of.is_none() && steps[*sender].at == message.sent;
+        if let Some(sender) = sender.filter(is_own) {
             steps[sender].sent.push(index);
         }
     }
@@ -192,7 +340,7 @@ pub fn timers(steps: &[Step], node: usize) -> Option<BTreeSet<String>> {
 }
 
 /// The index of the callback that begins with this event.
-pub fn at_event(steps: &[Step], event: usize) -> Option<usize> {
+fn at_event(steps: &[Step], event: usize) -> Option<usize> {
     let index = steps
         .partition_point(|step| step.event <= event)
         .checked_sub(1)?;

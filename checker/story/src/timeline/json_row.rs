@@ -1,21 +1,22 @@
-//! A step in words, as reports in JSON have it.
+//! A row as reports in JSON have it. Scripts read these words, so they do not follow the terminal's.
 
 use formats::Time;
-use formats::label::{label, shorten};
-use formats::micros::micros_in_words;
+use formats::label::shorten;
+use formats::list::MOST_LISTED;
 use formats::trace::{Fate, Trace, TraceMessage};
 use serde::Serialize;
 
 use super::changes::elide;
-use super::message_words::words;
-use super::steps::{Input, Step};
-use super::writes::Writes;
-use crate::escape::visible;
+use super::focus::Focus;
+use super::input_words::{input, node_name, printed, timers};
+use super::rows::Row;
+use super::steps::{Input, Step, Steps, Writes};
+use super::words::{named, words};
 
 /// A row of a timeline: a callback and what it did, or a fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Row {
+pub struct JsonRow {
     /// When it happened, in microseconds.
     pub at: Time,
     /// The name of the node; empty for a fault of the network.
@@ -30,7 +31,7 @@ pub struct Row {
     pub timers: Vec<String>,
     /// What it printed or noted.
     pub printed: Vec<String>,
-    /// The other nodes at which the same happened, and how often it happened again.
+    /// If it ends a loop: how often that repeats.
     pub again: Vec<String>,
     /// Whether it is a fault or its end.
     pub is_fault: bool,
@@ -41,44 +42,32 @@ pub struct Row {
 }
 
 /// The most changes, sends and printed lines of a row.
-const MOST: usize = 12;
+const MOST: usize = MOST_LISTED;
 /// The maximum length of a value on the disk.
 const WRITTEN: usize = 40;
 /// The maximum length of a printed line.
 const LINE: usize = 200;
 
-impl Row {
-    pub(super) fn of(trace: &Trace, step: &Step) -> Row {
-        let printed = step.notes.iter().flat_map(|note| note.lines());
-        let timers = step.timers.iter().enumerate();
-        let is_replaced = |index: usize| {
-            step.timers[index + 1..]
-                .iter()
-                .any(|later| later.timer == step.timers[index].timer)
-        };
-        let timers = timers
-            .filter(|(index, _)| !is_replaced(*index))
-            .map(|(_, timer)| match timer.after {
-                Some(after) => {
-                    format!("sets {} in {}", label(&timer.timer), micros_in_words(after))
-                }
-                None => format!("cancels {}", label(&timer.timer)),
-            });
-        Row {
+impl JsonRow {
+    pub(super) fn of(steps: &Steps<'_>, focus: &Focus, row: &Row) -> JsonRow {
+        let (trace, step) = (&steps.trace, &steps[row.step]);
+        let repeats = row.in_loop.iter().filter_map(|own| own.repeats.as_ref());
+        JsonRow {
             at: step.at,
-            node: step
-                .node
-                .map(|node| visible(&trace.nodes[node]))
-                .unwrap_or_default(),
+            node: node_name(trace, step),
             input: named(trace, &input(trace, step)),
             changes: some(trace, changes(step), "changes"),
             effects: some(trace, effects(trace, step), "messages and answers"),
-            timers: some(trace, timers, "timers"),
-            printed: some(trace, printed.map(|line| shorten(line, LINE)), "lines"),
-            again: Vec::new(),
+            timers: some(trace, timers(step), "timers"),
+            printed: some(
+                trace,
+                printed(step).map(|line| shorten(line, LINE)),
+                "lines",
+            ),
+            again: repeats.map(|words| format!("↻ {words}")).collect(),
             is_fault: step.is_fault(),
-            is_wrong: false,
-            follows_gap: step.follows_gap,
+            is_wrong: focus.wrong == Some(row.step),
+            follows_gap: row.gap.is_some(),
         }
     }
 }
@@ -103,27 +92,6 @@ fn changes(step: &Step) -> impl Iterator<Item = String> {
     })
 }
 
-/// Replaces ids like `n2` with the names that the scenario gives its nodes, and makes the text safe to print.
-pub(super) fn named(trace: &Trace, text: &str) -> String {
-    if trace.nodes.first().is_some_and(|name| name == "n0")
-        && trace.nodes.iter().all(|name| name.starts_with('n'))
-    {
-        return visible(text);
-    }
-    let is_sign = |letter: char| !letter.is_alphanumeric() && letter != '_';
-    let pieces = text.split_inclusive(is_sign).flat_map(|piece| {
-        let word = piece.trim_end_matches(is_sign);
-        let index = word
-            .strip_prefix('n')
-            .and_then(|index| index.parse::<usize>().ok());
-        let name = index
-            .filter(|_| !trace.nodes.iter().any(|name| name == word))
-            .and_then(|index| trace.nodes.get(index));
-        [name.map_or(word, String::as_str), &piece[word.len()..]]
-    });
-    visible(&pieces.collect::<String>())
-}
-
 fn some(trace: &Trace, texts: impl IntoIterator<Item = String>, plural: &str) -> Vec<String> {
     let mut texts = texts.into_iter();
     let mut some: Vec<String> = texts
@@ -136,58 +104,6 @@ fn some(trace: &Trace, texts: impl IntoIterator<Item = String>, plural: &str) ->
         more => some.push(format!("({more} more {plural})")),
     }
     some
-}
-
-pub(super) fn input(trace: &Trace, step: &Step) -> String {
-    if let Some(words) = &step.broken_assumption {
-        return format!("crashes ({words})");
-    }
-    match &step.input {
-        Input::Start => "starts".to_owned(),
-        Input::Restart if step.changes_machine => "is replaced, with an empty disk".to_owned(),
-        Input::Crash(_) if step.changes_machine => "loses its machine".to_owned(),
-        Input::Restart if step.changes.is_empty() => "restarts as it was".to_owned(),
-        Input::Restart => "restarts".to_owned(),
-        Input::Call(call) => format!("call {}", trace.calls[*call].request),
-        Input::Disconnect(peer) => format!("disconnected from {peer}"),
-        Input::Timer(timer) => format!("timer {timer}"),
-        Input::Crash(lost) if lost.is_empty() => "crashes".to_owned(),
-        Input::Crash(lost) => format!("crashes, and loses its unsynced {}", keys(lost)),
-        Input::Fault(words) => words.clone(),
-        Input::Message(index) => {
-            let message = &trace.messages[*index];
-            let remark = match (message.copy_of, message.delayed) {
-                (Some(_), _) => format!(" (a duplicate; sent at {})", message.sent),
-                (None, Some(_)) => format!(" (late; sent at {})", message.sent),
-                (None, None) => String::new(),
-            };
-            let since = match has_crashed_since(trace, message, step) {
-                true => " (which has crashed since)",
-                false => "",
-            };
-            format!(
-                "{} from {}{since}{remark}",
-                words(message),
-                trace.nodes[message.from]
-            )
-        }
-    }
-}
-
-fn has_crashed_since(trace: &Trace, message: &TraceMessage, step: &Step) -> bool {
-    let between = message
-        .cause
-        .and_then(|cause| trace.events.get(cause..step.event));
-    between
-        .unwrap_or_default()
-        .iter()
-        .any(|event| event.node == Some(message.from) && event.what.takes_down())
-}
-
-/// Keys of a disk, in words.
-pub(super) fn keys(keys: &[impl AsRef<str>]) -> String {
-    let all: Vec<&str> = keys.iter().map(AsRef::as_ref).collect();
-    shorten(&format!("`{}`", all.join("`, `")), 60)
 }
 
 fn effects(trace: &Trace, step: &Step) -> Vec<String> {

@@ -2,19 +2,22 @@
 //!
 //! Nested fields keep their names, except in types whose names end in `Id`.
 
-use std::sync::PoisonError;
+use std::borrow::Cow;
+use std::collections::BTreeMap;
 
-use formats::Time;
+use formats::label::shorten;
+use formats::list::{MOST_LISTED, joined};
 use formats::order::OrderBy;
 use formats::trace::{Fate, TraceMessage, TraceSpanKind};
 
-use super::change_words::change;
-use super::changes::{Change, LONGEST, changes, elide, fields, unchanged_inside};
-use super::message_words::words;
-use super::row::{self, named};
-use super::steps::{Input, Step};
-use super::writes::Writes;
-use super::{Row, Timeline};
+use super::change_words;
+use super::changes::{Change, LONGEST, changes, elide, unchanged};
+use super::emphasis::{Emphasis, is_of_supplied_node, stores_only_on_disk};
+use super::focus::Focus;
+use super::input_words;
+use super::marks::Marks;
+use super::steps::{Input, Step, Steps, Writes};
+use super::words::{fate, milliseconds, named, short_ids, whole_words, words};
 
 /// What a piece of text is, for its color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,6 +51,8 @@ pub enum Priority {
     /// The first change and the first message, a write that no change shows, and all that a
     /// repeated message changes.
     Leading,
+    /// A change to a field that the failure is about.
+    Relevant,
     Ordinary,
     /// Handles of calls, timers, and the disk of a node that never crashes.
     Routine,
@@ -92,35 +97,6 @@ pub struct Cells {
     pub unchanged: Vec<String>,
 }
 
-impl Cells {
-    pub(super) fn of_row(row: &Row) -> Cells {
-        let parts = [
-            (Style::Change, &row.changes),
-            (Style::Output, &row.effects),
-            (Style::Faint, &row.timers),
-            (Style::Printed, &row.printed),
-            (Style::Faint, &row.again),
-        ];
-        let effects = parts.into_iter().flat_map(|(style, texts)| {
-            texts
-                .iter()
-                .map(move |text| Effect::new(style, Priority::Ordinary, text))
-        });
-        Cells {
-            time: milliseconds(row.at),
-            node: row.node.clone(),
-            style: match row {
-                Row { is_wrong: true, .. } => Style::Wrong,
-                Row { is_fault: true, .. } => Style::Fault,
-                _ => Style::Plain,
-            },
-            input: row.input.clone(),
-            effects: effects.collect(),
-            unchanged: Vec::new(),
-        }
-    }
-}
-
 /// How the receivers of a message are written.
 #[derive(Clone, Copy)]
 pub enum Notation {
@@ -130,87 +106,136 @@ pub enum Notation {
     Words,
 }
 
-/// A change is rare if a run has it at most this often.
-const RARE: usize = 2;
-/// A row has at most this many changes, and as many replies and messages.
-const MOST: usize = 12;
+/// The view that rows are for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Form {
+    Table,
+    Exchanges,
+    /// A table that shortens and omits nothing.
+    Unabridged,
+}
+
 /// A row lists this many keys of a disk.
 const KEYS: usize = 6;
-/// A number with this many digits is probably a random id.
-const ID_DIGITS: usize = 12;
+/// The maximum length of a printed line.
+const LINE: usize = 200;
 
-impl Timeline<'_> {
+/// Puts the steps of a run into words.
+#[derive(Clone, Copy)]
+pub struct Narrator<'n> {
+    pub steps: &'n Steps<'n>,
+    pub focus: &'n Focus,
+    pub marks: &'n Marks,
+    pub emphasis: &'n Emphasis,
+    pub form: Form,
+}
+
+impl Narrator<'_> {
     /// The words of a step's row.
     pub fn cells(&self, index: usize) -> Cells {
-        let (step, row) = (&self.steps[index], self.row(index));
-        let mut cells = Cells::of_row(&row);
-        cells.input = short_ids(&self.input(step));
-
-        let printed = row
-            .printed
-            .iter()
-            .map(|line| Effect::new(Style::Printed, Priority::Essential, line));
-        let statements = self.statements(index).into_iter();
-        let statements =
-            statements.map(|words| Effect::new(Style::Suspect, Priority::Essential, words));
-        cells.effects = [
-            Vec::from_iter(statements),
-            self.changes(index),
-            self.output(step, &row, Notation::Arrows),
-        ]
-        .concat();
-        for effect in &mut cells.effects {
-            effect.text = short_ids(&effect.text);
+        let (trace, step) = (&self.steps.trace, &self.steps[index]);
+        let mut effects = self.statements(index);
+        effects.extend(self.changes(index));
+        effects.extend(self.output(step, Notation::Arrows));
+        for effect in &mut effects {
+            effect.text = self.with_short_ids(&effect.text);
         }
-        if cells.effects.is_empty()
-            && step.is_whole
-            && !step.is_fault()
-            && step.input != Input::Start
-        {
-            cells.effects.push(Effect::new(
+        if effects.is_empty() && step.is_whole && !step.is_fault() && step.input != Input::Start {
+            effects.push(Effect::new(
                 Style::Faint,
                 Priority::Leading,
                 "no change, no output",
             ));
         }
-        cells.effects.extend(printed);
+        let printed = self.printed(step).into_iter();
+        effects.extend(printed.map(|line| Effect::new(Style::Printed, Priority::Essential, line)));
 
-        if self.is_suspect(index) || self.marks_suspect && self.last_ignored == Some(index) {
-            cells.unchanged = self.unchanged(index);
-        }
-        if self.is_marked(index) && !row.is_wrong {
-            cells.style = Style::Suspect;
+        let mut fields = Vec::new();
+        if self.marks.shows_unchanged(index) && step.is_whole {
+            fields = unchanged(&step.state, &step.changes);
         }
         // The check may look long after the deadline that it reports.
-        if index == self.recorded {
-            (cells.time, cells.node) = ("end".to_owned(), String::new());
+        let (time, node) = if self.steps.is_end(index) {
+            ("end".to_owned(), String::new())
+        } else {
+            (milliseconds(step.at), input_words::node_name(trace, step))
+        };
+        Cells {
+            time,
+            node,
+            style: self.style(index),
+            input: self.with_short_ids(&self.input(step)),
+            effects,
+            unchanged: fields
+                .iter()
+                .map(|field| self.with_short_ids(&named(trace, field)))
+                .collect(),
         }
-        cells
     }
 
-    /// The fields that a step left as they were, even inside a struct that it changed. Empty ones and handles of calls come last.
-    pub(super) fn unchanged(&self, index: usize) -> Vec<String> {
-        let step = &self.steps[index];
-        if !step.is_whole {
-            return Vec::new();
+    fn style(&self, index: usize) -> Style {
+        if self.focus.wrong == Some(index) {
+            Style::Wrong
+        } else if self.marks.steps.contains(&index) {
+            Style::Suspect
+        } else if self.steps[index].is_fault() {
+            Style::Fault
+        } else {
+            Style::Plain
         }
-
-        let mut all = Vec::new();
-        for (field, (name, value)) in self.fields(index).iter().zip(fields(&step.state)) {
-            if field.is_changed {
-                all.extend(unchanged_inside(&name, value, &step.changes));
-            } else {
-                all.push(format!("{}={}", field.name, field.value));
-            }
-        }
-        all.order_by_key(|it| it.ends_with("=[]") || it.ends_with("={}") || it.contains("Call("));
-        all.iter()
-            .map(|it| short_ids(&named(&self.trace, it)))
-            .collect()
     }
 
-    pub(super) fn input(&self, step: &Step) -> String {
-        let trace = &self.trace;
+    /// A limit on a length or a count, unless nothing is to be left out.
+    fn limit(&self, usual: usize) -> usize {
+        if self.form == Form::Unabridged {
+            usize::MAX
+        } else {
+            usual
+        }
+    }
+
+    fn with_short_ids(&self, text: &str) -> String {
+        if self.form == Form::Unabridged {
+            text.to_owned()
+        } else {
+            short_ids(text)
+        }
+    }
+
+    fn message(&self, message: &TraceMessage) -> String {
+        if self.form == Form::Unabridged {
+            whole_words(message)
+        } else {
+            words(message)
+        }
+    }
+
+    /// The first of these texts, and the number of the others.
+    fn listed(&self, texts: impl Iterator<Item = String>, plural: &str) -> Vec<String> {
+        let mut texts = texts.map(|text| named(&self.steps.trace, &text));
+        let mut listed = Vec::from_iter(texts.by_ref().take(self.limit(MOST_LISTED)));
+        match texts.count() {
+            0 => {}
+            more => listed.push(format!("({more} more {plural})")),
+        }
+        listed
+    }
+
+    pub fn printed(&self, step: &Step) -> Vec<String> {
+        let lines = input_words::printed(step);
+        self.listed(lines.map(|line| shorten(line, self.limit(LINE))), "lines")
+    }
+
+    /// What a step says in a broken assertion.
+    pub fn statements(&self, index: usize) -> Vec<Effect> {
+        let statements = self.marks.statements(index);
+        Vec::from_iter(
+            statements.map(|made| Effect::new(Style::Suspect, Priority::Essential, &made.words)),
+        )
+    }
+
+    pub fn input(&self, step: &Step) -> String {
+        let trace = &self.steps.trace;
         let text = match (&step.input, step.span) {
             (Input::Message(message), _) => {
                 let message = &trace.messages[*message];
@@ -223,16 +248,16 @@ impl Timeline<'_> {
                 format!(
                     "← {}  {}{remark}",
                     trace.nodes[message.from],
-                    words(message)
+                    self.message(message)
                 )
             }
             (Input::Restart, _) if !step.changes_machine => "restarts after a crash".to_owned(),
             (_, Some(span)) if trace.spans[span].until < trace.end => {
                 let until = milliseconds(trace.spans[span].until);
-                format!("{} until {until} ms", row::input(trace, step))
+                format!("{} until {until} ms", input_words::input(trace, step))
             }
-            (Input::Crash(_), _) => row::input(trace, step).replace('`', ""),
-            _ => row::input(trace, step),
+            (Input::Crash(_), _) => input_words::input(trace, step).replace('`', ""),
+            _ => input_words::input(trace, step),
         };
         named(trace, &text)
     }
@@ -242,7 +267,10 @@ impl Timeline<'_> {
         let step = &self.steps[index];
         let mut restored = Vec::new();
         if step.input == Input::Restart
-            && let Some((_, start)) = self.before(index).find(|(_, it)| it.input == Input::Start)
+            && let Some((_, start)) = self
+                .steps
+                .before(index)
+                .find(|(_, it)| it.input == Input::Start)
             && !start.state.is_empty()
         {
             restored.extend(
@@ -254,19 +282,32 @@ impl Timeline<'_> {
         restored
     }
 
-    fn goes_back_often(&self, field: &str) -> bool {
-        let known = self.goes_back_often.lock();
-        let mut known = known.unwrap_or_else(PoisonError::into_inner);
-        *known.entry(field.to_owned()).or_insert_with(|| {
-            let changes = self.steps.iter().flat_map(|step| &step.changes);
-            let mut setbacks = changes.filter(|change| change.goes_back && change.field == field);
-            setbacks.nth(RARE).is_some()
-        })
+    fn changes_of<'s>(&self, step: &'s Step) -> Cow<'s, [Change]> {
+        if self.form == Form::Unabridged {
+            Cow::Owned(step.changes.unabridged())
+        } else {
+            Cow::Borrowed(&step.changes)
+        }
+    }
+
+    fn change(&self, change: &Change) -> String {
+        named(
+            &self.steps.trace,
+            &change_words::change(change, self.limit(change_words::ENTRIES)),
+        )
+    }
+
+    /// Every change of a step, in the order of the fields.
+    pub fn all_changes(&self, step: &Step) -> Vec<String> {
+        self.changes_of(step)
+            .iter()
+            .map(|it| self.change(it))
+            .collect()
     }
 
     /// What a restart reads from the disk comes first, then a value that seldom
     /// goes back, and nested fields and removals last.
-    pub(super) fn changes(&self, index: usize) -> Vec<Effect> {
+    pub fn changes(&self, index: usize) -> Vec<Effect> {
         let step = &self.steps[index];
         let is_bookkeeping = |it: &Change| {
             if matches!(step.input, Input::Call(_)) {
@@ -277,37 +318,43 @@ impl Timeline<'_> {
         };
         let mut restored = self.restored_fields(index);
         // After an interrupted callback, these are usually just that callback's own changes.
-        if !restored.is_empty() && self.before(index).take(2).any(|(_, it)| it.is_interrupted) {
+        if !restored.is_empty()
+            && self
+                .steps
+                .before(index)
+                .take(2)
+                .any(|(_, it)| it.is_interrupted)
+        {
             restored.clear();
         }
-        let mut changes = Vec::from_iter(&step.changes);
-        changes.retain(|it| !self.is_of_supplied_node(step, it));
+        let all = self.changes_of(step);
+        let mut changes = Vec::from_iter(all.iter());
+        changes.retain(|it| {
+            self.form == Form::Unabridged || !is_of_supplied_node(self.steps, step, it)
+        });
         changes.order_by_key(|it| {
             (
                 is_bookkeeping(it),
                 !restored.contains(&it.field),
                 it.path.contains("]."),
-                !it.goes_back || self.goes_back_often(&it.field),
+                !self.emphasis.is_rare_setback(self.steps, it),
                 it.after.is_none(),
                 it.path.contains('.'),
             )
         });
 
         let mut effects = Vec::new();
-        for it in changes.iter().take(MOST) {
+        for it in &changes {
             let priority = match effects.len() {
                 _ if is_bookkeeping(it) && it.has_handle() => Priority::Routine,
                 0 => Priority::Leading,
-                _ if self.handles_repeat(step) => Priority::Leading,
+                _ if self.emphasis.handles_repeat(step) => Priority::Leading,
+                _ if self.emphasis.is_about_failure(it) => Priority::Relevant,
                 _ => Priority::Ordinary,
             };
-            effects.push(Effect::new(
-                Style::Change,
-                priority,
-                named(&self.trace, &change(it)),
-            ));
+            effects.push(Effect::new(Style::Change, priority, self.change(it)));
         }
-        if changes.len() > MOST {
+        if keep_most_important(&mut effects, self.limit(MOST_LISTED)) > 0 {
             effects.push(remark(format!("({} changes in all)", changes.len())));
         }
         if !step.is_whole && step.follows_gap && changes.is_empty() {
@@ -316,37 +363,34 @@ impl Timeline<'_> {
         effects
     }
 
-    /// `row` is that of the step.
-    pub(super) fn output(&self, step: &Step, row: &Row, notation: Notation) -> Vec<Effect> {
+    pub fn output(&self, step: &Step, notation: Notation) -> Vec<Effect> {
         let mut output = self.disk(step);
         output.extend(self.responses(step));
         output.extend(self.sends(step, notation));
-        if step.sent.len() > MOST {
-            output.push(remark(format!("({} messages in all)", step.sent.len())));
-        }
-        output.extend(row.timers.iter().cloned().map(remark));
+        let timers = self.listed(input_words::timers(step), "timers");
+        output.extend(timers.into_iter().map(remark));
 
-        output.extend(step.interruption());
+        output.extend(interruption(step));
         for effect in &mut output {
-            effect.text = named(&self.trace, &effect.text);
+            effect.text = named(&self.steps.trace, &effect.text);
         }
         output
     }
 
-    pub(super) fn responses(&self, step: &Step) -> Vec<Effect> {
-        let mut output = Vec::new();
+    pub fn responses(&self, step: &Step) -> Vec<Effect> {
+        let (mut output, most) = (Vec::new(), self.limit(MOST_LISTED));
         let cited = step
             .answered
             .iter()
-            .skip(MOST)
-            .filter(|call| self.blame.calls.contains(call));
-        for index in step.answered.iter().take(MOST).chain(cited) {
-            let call = &self.trace.calls[*index];
+            .skip(most)
+            .filter(|call| self.focus.calls.contains(call));
+        for index in step.answered.iter().take(most).chain(cited) {
+            let call = &self.steps.trace.calls[*index];
             let mut reply = format!("replies {}", call.response.as_deref().unwrap_or_default());
             if step.input != Input::Call(*index) {
                 reply += &format!(" to {}", call.request);
             }
-            let is_essential = self.blame.calls.contains(index) || step.answered.len() == 1;
+            let is_essential = self.focus.calls.contains(index) || step.answered.len() == 1;
             let priority = if is_essential {
                 Priority::Essential
             } else {
@@ -354,7 +398,7 @@ impl Timeline<'_> {
             };
             output.push(Effect::new(Style::Output, priority, reply));
         }
-        if step.answered.len() > MOST {
+        if step.answered.len() > output.len() {
             output.push(remark(format!(
                 "({} responses in all)",
                 step.answered.len()
@@ -364,14 +408,15 @@ impl Timeline<'_> {
     }
 
     /// Some keys of a disk, with what was written to them.
-    pub(super) fn written(&self, keys: &[String], writes: &Writes) -> String {
+    pub fn written(&self, keys: &[String], writes: &Writes) -> String {
         self.writes_in_words(keys, writes, self.shows_written_values())
     }
 
     /// In a table, values would crowd out other effects, and usually matter only after a crash.
     fn shows_written_values(&self) -> bool {
-        let mut spans = self.trace.spans.iter();
-        !self.is_short || spans.any(|span| matches!(span.what, TraceSpanKind::Down { .. }))
+        let mut spans = self.steps.trace.spans.iter();
+        self.form != Form::Table
+            || spans.any(|span| matches!(span.what, TraceSpanKind::Down { .. }))
     }
 
     fn writes_in_words(&self, keys: &[String], writes: &Writes, shows_values: bool) -> String {
@@ -380,24 +425,23 @@ impl Timeline<'_> {
             if values.is_empty() || !shows_values {
                 key.clone()
             } else {
-                elide(&values.join(", "), LONGEST)
+                elide(&values.join(", "), self.limit(LONGEST))
             }
         };
-        let mut listed = Vec::from_iter(keys.iter().take(KEYS).map(key));
-        if keys.len() > KEYS {
+        let mut listed = Vec::from_iter(keys.iter().take(self.limit(KEYS)).map(key));
+        if keys.len() > listed.len() {
             listed.push(format!("and {} more", keys.len() - KEYS));
         }
         listed.join(", ")
     }
 
-    pub(super) fn disk(&self, step: &Step) -> Vec<Effect> {
-        let crashes_later = self.trace.spans.iter().any(|it| {
-            it.from >= step.at
-                && matches!(it.what, TraceSpanKind::Down { node } if Some(node) == step.node)
-        });
-        let is_only_record = self.stores_only_on_disk(step);
-        let [synced, unsynced] = match (crashes_later, is_only_record || self.handles_repeat(step))
-        {
+    pub fn disk(&self, step: &Step) -> Vec<Effect> {
+        let crashes_later = self.steps.crashes_after(step);
+        let is_only_record = stores_only_on_disk(&self.steps.trace, step);
+        let [synced, unsynced] = match (
+            crashes_later,
+            is_only_record || self.emphasis.handles_repeat(step),
+        ) {
             (true, true) => [Priority::Leading, Priority::Essential],
             (true, false) => [Priority::Ordinary, Priority::Essential],
             (false, true) => [Priority::Leading; 2],
@@ -429,21 +473,26 @@ impl Timeline<'_> {
 
     /// One effect for each distinct message, with all its receivers.
     fn sends(&self, step: &Step, notation: Notation) -> Vec<Effect> {
-        let mut groups: Vec<Vec<&TraceMessage>> = Vec::new();
-        for index in step.sent.iter().take(MOST) {
-            let message = &self.trace.messages[*index];
-            match groups
-                .iter_mut()
-                .find(|it| it[0].contents == message.contents)
-            {
-                Some(group) => group.push(message),
-                None => groups.push(vec![message]),
-            }
+        let (mut groups, mut places) = (Vec::new(), BTreeMap::new());
+        for message in step
+            .sent
+            .iter()
+            .map(|sent| &self.steps.trace.messages[*sent])
+        {
+            let place = *places.entry(&message.contents).or_insert(groups.len());
+            groups.resize(groups.len().max(place + 1), Vec::new());
+            groups[place].push(message);
         }
+        let is_abridged = groups.len() > self.limit(MOST_LISTED);
+        groups.truncate(self.limit(MOST_LISTED));
 
         let mut effects = Vec::new();
         for group in groups {
-            let (words, to, fates) = (words(group[0]), self.receivers(&group), self.fates(&group));
+            let (words, to, fates) = (
+                self.message(group[0]),
+                self.receivers(&group),
+                self.fates(&group),
+            );
             let text = match notation {
                 Notation::Arrows => format!("→ {to}  {words}{fates}"),
                 Notation::Words => format!("sends {words} to {to}{fates}"),
@@ -460,11 +509,19 @@ impl Timeline<'_> {
             };
             effects.push(Effect::new(style, priority, text));
         }
+        if is_abridged {
+            effects.push(remark(format!("({} messages in all)", step.sent.len())));
+        }
         effects
     }
 
     fn receivers(&self, messages: &[&TraceMessage]) -> String {
-        Vec::from_iter(messages.iter().map(|it| &*self.trace.nodes[it.to])).join(", ")
+        let names = messages.iter().map(|it| &*self.steps.trace.nodes[it.to]);
+        if self.form == Form::Unabridged {
+            Vec::from_iter(names).join(", ")
+        } else {
+            joined(names, ", ")
+        }
     }
 
     /// What the network did to the copies of a message. It names receivers unless it did the same to all.
@@ -481,46 +538,35 @@ impl Timeline<'_> {
     }
 }
 
-impl Step {
-    /// Says where a crash ended the callback, if one did.
-    pub(super) fn interruption(&self) -> Option<Effect> {
-        let when = if self.unsynced.is_empty() {
-            "after"
-        } else {
-            "before"
-        };
-        let text = format!("crashes here, {when} a sync");
-        self.is_interrupted
-            .then(|| Effect::new(Style::Fault, Priority::Essential, text))
+/// Says where a crash ended a callback, if one did.
+pub fn interruption(step: &Step) -> Option<Effect> {
+    let when = if step.unsynced.is_empty() {
+        "after"
+    } else {
+        "before"
+    };
+    let text = format!("crashes here, {when} a sync");
+    step.is_interrupted
+        .then(|| Effect::new(Style::Fault, Priority::Essential, text))
+}
+
+/// The indices of effects, from the most important.
+pub fn by_priority(effects: &[Effect]) -> Vec<usize> {
+    let mut indices = Vec::from_iter(0..effects.len());
+    indices.order_by_key(|index| effects[*index].priority);
+    indices
+}
+
+/// Keeps so many effects, in their order. Returns the number of the others.
+pub fn keep_most_important(effects: &mut Vec<Effect>, most: usize) -> usize {
+    let mut omitted = by_priority(effects).split_off(most.min(effects.len()));
+    omitted.sort_unstable();
+    for index in omitted.iter().rev() {
+        effects.remove(*index);
     }
+    omitted.len()
 }
 
 fn remark(text: String) -> Effect {
     Effect::new(Style::Faint, Priority::Routine, text)
-}
-
-pub fn fate(message: &TraceMessage) -> &'static str {
-    match message.fate {
-        Fate::Lost | Fate::Cut(_) | Fate::NodeDown(_) => "lost",
-        _ if message.delayed.is_some() => "late",
-        Fate::Delivered(_) | Fate::InFlight => "",
-    }
-}
-
-/// Keeps only the ends of random ids.
-pub fn short_ids(text: &str) -> String {
-    let pieces = text.split_inclusive(|letter: char| !letter.is_ascii_digit());
-    let piece = |piece: &str| match piece.bytes().take_while(u8::is_ascii_digit).count() {
-        digits @ ID_DIGITS.. => format!("…{}", &piece[digits - 3..]),
-        _ => piece.to_owned(),
-    };
-    pieces.map(piece).collect()
-}
-
-/// A time in milliseconds, with a decimal only if it needs one and is short.
-pub fn milliseconds(at: Time) -> String {
-    match (at.as_micros() / 1_000, at.as_micros() % 1_000 / 100) {
-        (whole @ ..100, tenths @ 1..) => format!("{whole}.{tenths}"),
-        (whole, _) => whole.to_string(),
-    }
 }

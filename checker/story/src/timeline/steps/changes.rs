@@ -5,7 +5,7 @@ use std::ops::Deref;
 use std::slice;
 use std::sync::{Arc, OnceLock};
 
-use super::changes::{Change, changes, has_changes};
+use super::super::changes::{Change, changes, has_changes, whole_changes};
 
 /// What a step changes in its node's memory.
 #[derive(Clone, Default)]
@@ -21,6 +21,12 @@ impl StepChanges {
     pub fn add(&mut self, before: Arc<str>, after: Arc<str>) {
         self.states.push([before, after]);
         (self.all, self.is_empty) = Default::default();
+    }
+
+    /// The changes, without shortening any value.
+    pub fn unabridged(&self) -> Vec<Change> {
+        let pairs = self.states.iter();
+        Vec::from_iter(pairs.flat_map(|[before, after]| whole_changes(before, after)))
     }
 
     /// Whether nothing changes. This takes much less time than listing the changes.

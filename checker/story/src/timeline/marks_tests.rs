@@ -1,12 +1,12 @@
 //! The suspect and the rows around it, in small runs that are written out here.
 
 use formats::Time;
-use formats::assertion::{Form, Statement};
+use formats::assertion::{BrokenAssertion, Form, Statement};
 use formats::trace::{
     Client, EventKind, Fate, TRACE_FORMAT, TraceCall, TraceEvent, TraceMessage, Write,
 };
 
-use super::tests::text;
+use super::tests::{glance, text};
 use super::*;
 
 /// A failing run of three nodes, with one step per millisecond. Steps 0 to 2 start the nodes.
@@ -66,7 +66,7 @@ impl Run {
         self.event(node, EventKind::Deliver { message }, fields)
     }
 
-    fn answers(&mut self, request: &str, fields: &str) -> &mut Run {
+    pub fn answers(&mut self, request: &str, fields: &str) -> &mut Run {
         let call = self.0.calls.len();
         self.0.calls.push(TraceCall {
             client: Client::Planned(0),
@@ -112,19 +112,14 @@ impl Run {
             last,
             ends_run: true,
         };
-        self.fails();
+        self.fails_with("");
         self.0.failure.assertion = Some(assertion);
         self
     }
 
-    fn fails(&mut self) {
-        self.event(
-            0,
-            EventKind::Violation {
-                text: String::new(),
-            },
-            "",
-        );
+    pub fn fails_with(&mut self, message: &str) {
+        let text = message.to_owned();
+        self.event(0, EventKind::Violation { text }, "");
         self.0.events.last_mut().unwrap().node = None;
     }
 }
@@ -157,12 +152,12 @@ fn both_statements_come_first() {
     assert_eq!(timeline.shown()[..2], [7, 3]);
     assert_eq!(timeline.marked(), [3, 7]);
 
-    let table = text(timeline.within(80, 2));
+    let table = glance(&timeline, 80, 2);
     assert!(
         table.contains("line 40 states 3") && table.contains("line 40 states 6"),
         "{table}"
     );
-    assert!(!text(timeline.without_suspect().within(80, 9)).contains("states"));
+    assert!(!glance(&timeline.without_suspect(), 80, 9).contains("states"));
 }
 
 #[test]
@@ -172,7 +167,7 @@ fn the_record_of_a_quorum_has_a_row_but_no_mark() {
     let timeline = run.breaks(Form::Quorum(2), [3, 4]).timeline();
     assert_eq!(
         (&timeline.shown()[..2], timeline.marked()),
-        (&[4, 3][..], vec![4])
+        (&[4, 3][..], &[4][..])
     );
 }
 
@@ -196,8 +191,10 @@ fn unchanged_fields_include_those_of_a_changed_struct_and_end_with_empty_ones() 
         |phase| format!("queue: [], ops: {{1: Op {{ phase: {phase}, heard: 2 }}}}, term: 3");
     let mut run = Run::new(&state(0));
     run.receives(0, "Ack", &state(1));
+    let timeline = run.timeline();
+    let step = &timeline.steps[3];
     assert_eq!(
-        run.timeline().unchanged(3),
+        changes::unchanged(&step.state, &step.changes),
         ["ops[1].heard=2", "term=3", "queue=[]"]
     );
 }
@@ -206,7 +203,7 @@ fn unchanged_fields_include_those_of_a_changed_struct_and_end_with_empty_ones() 
 fn a_node_that_ignores_a_message_shows_its_state() {
     let mut run = Run::new("fence: 7");
     run.receives(1, "Save", "");
-    let has_state = |timeline: Timeline<'_>| text(timeline.within(80, 9)).contains("fence=7");
+    let has_state = |timeline: Timeline<'_>| glance(&timeline, 80, 9).contains("fence=7");
     assert!(has_state(run.timeline()));
     assert!(!has_state(run.timeline().without_suspect()));
 }
@@ -222,7 +219,7 @@ fn a_crash_among_exchanges_says_what_was_synced_last() {
     let lines = exchanges
         .shown()
         .flat_map(|exchange| exchanges.lines(&timeline, exchange, 80));
-    let told = text(lines.map(Line::from).collect());
+    let told = text(lines.collect());
     assert!(told.contains("3 n0  crashes\n"), "{told}");
     assert!(told.contains("crashes; last sync at 5 ms: state"), "{told}");
 }
@@ -231,7 +228,7 @@ fn a_crash_among_exchanges_says_what_was_synced_last() {
 fn a_removal_and_a_reply_share_a_line_rather_than_hide() {
     let mut run = Run::new("items: {1: 2}");
     run.answers("Remove(1)", "items: {}");
-    let table = text(run.timeline().within(80, 2));
+    let table = glance(&run.timeline(), 80, 2);
     assert!(
         table.contains("items[1] removed (was 2); replies Done\n"),
         "{table}"
@@ -248,7 +245,7 @@ fn a_tall_suspect_leaves_room_for_the_next_rows() {
     run.receives(1, "Second", "")
         .receives(2, "Third", "")
         .receives(0, "Ask", &state(1));
-    let table = text(run.breaks(Form::Agreed, [5, 5]).timeline().within(80, 6));
+    let table = glance(&run.breaks(Form::Agreed, [5, 5]).timeline(), 80, 6);
     assert!(
         table.contains("Second") && table.contains("Third"),
         "{table}"
@@ -260,9 +257,10 @@ fn a_restart_after_an_interrupted_callback_shows_first_what_goes_back() {
     let mut run = Run::new("paid: 0, issued: 0");
     run.answers("Pay", "paid: 0, issued: 1").syncs();
     run.receives(0, "Charged", "").syncs();
+    // A crash at the time of the callback has struck at its sync.
+    run.0.end = run.0.events.last().unwrap().at;
     run.restarts("paid: 1, issued: 0");
 
-    let mut timeline = run.timeline();
-    timeline.steps[4].is_interrupted = true;
+    let timeline = run.timeline();
     assert_eq!(timeline.cells(6).effects[0].text, "issued 1 → 0");
 }
