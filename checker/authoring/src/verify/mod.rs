@@ -25,6 +25,7 @@ mod silence;
 mod sources;
 pub mod standard;
 mod stories;
+mod story_rules;
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -188,6 +189,9 @@ fn check_programs(
         };
         lines.extend(judge::all(&mine, stories, short));
         warnings.extend(judge::unstated_promises(&mine));
+        if stories && options.strict {
+            lines.extend(story_rules::check(&mine));
+        }
         if stories {
             let programs: Vec<&Program> = mine.iter().flat_map(|(built, _)| *built).collect();
             lines.extend(hints::check(exercise, &programs, options.strict)?);
