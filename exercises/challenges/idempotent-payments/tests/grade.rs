@@ -277,12 +277,21 @@ fn answers_match_the_outcomes(sim: &Sim, outcomes: &BTreeMap<String, Response>) 
             }
             _ => outcome,
         };
+        // The answer is wrong only in view of the last `Find`, so the story must go that far.
+        let blame = || {
+            let (history, find) = (sim.history(), Request::Find { key: key.clone() });
+            let finds = history
+                .answered()
+                .filter(|(other, ..)| other.request == find);
+            let last = finds.last().map_or(call, |(last, ..)| last);
+            Blame::wrong_answer(call).and(last)
+        };
         match became {
             _ if fits => {}
-            Some(_) => broken!(ONE_OUTCOME, Blame::wrong_answer(call) =>
+            Some(_) => broken!(ONE_OUTCOME, blame() =>
                 "Expected the service to answer {request:?} with {expected:?}, because it answers Find for {key:?} with \
                  {outcome:?} at the end; at {at}, it answered {response:?}."),
-            None => broken!(ONE_OUTCOME, Blame::wrong_answer(call) =>
+            None => broken!(ONE_OUTCOME, blame() =>
                 "Expected the service to know the outcome for {key:?} at the end, because it answered {request:?} with \
                  {response:?} at {at}; it answers Find with {outcome:?}."),
         }
