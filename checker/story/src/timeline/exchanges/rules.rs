@@ -38,6 +38,8 @@ const RULES: [(usize, Rule); 16] = [
 
 /// The most lines of exchanges. With what surrounds them, a report has about 150.
 const LONGEST: usize = 115;
+/// If time runs out, the states at the end take about this many of those lines.
+const END_STATE: usize = 20;
 
 /// An exchange that occurs this often is a turn of a loop.
 const TURNS: usize = 3;
@@ -102,7 +104,13 @@ pub fn choose(
         }
         folder.apply(rule);
     }
-    folder.make_room(&|folds| fits(folds, LONGEST));
+
+    let room = if narrator.focus.has_timed_out {
+        LONGEST - END_STATE
+    } else {
+        LONGEST
+    };
+    folder.make_room(&|folds| fits(folds, room));
     folder.folds
 }
 

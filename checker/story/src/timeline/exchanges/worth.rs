@@ -54,9 +54,14 @@ pub fn worth(
     let recent = &shown[shown.len().saturating_sub(RECENT)..];
     let worth = |exchange: usize| {
         let first = grouping.first(exchange);
+        // The row in which a fault begins says when it ends.
+        let ends_fault =
+            matches!(steps[first].input, Input::Fault(_)) && steps[first].span.is_none();
         let has_note = !steps[first].notes.is_empty();
         if grouping.evidence.contains(&first) || focus.failed_request == Some(first) {
             Worth::Evidence
+        } else if ends_fault {
+            Worth::Background
         } else if is_kept(exchange) {
             Worth::Kept
         } else if counts[&kind(exchange)] <= RARE || has_note || recent.contains(&exchange) {
