@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use course::model::Exercise;
 use formats::json::read_plan;
+use formats::plan::Plan;
 use formats::record::PLAN_VARIABLE;
 use runner::grading::{self, Build, OwnTest};
 use serde_json::{Value, json};
@@ -122,13 +123,12 @@ impl Site<'_> {
         } else {
             self.exercise.code_folder().to_owned()
         };
-        let (name, mut file) = new_plan(folder, test).map_err(|error| {
+        let name = save_plan(folder, test, &plan).map_err(|error| {
             let folder = self.exercise.relative(self.root, folder);
             io::Error::other(format!(
                 "The plan cannot be saved: {error}. Check that you can write to {folder}."
             ))
         })?;
-        writeln!(file, "{}", serde_json::to_string_pretty(&plan)?)?;
         let path = self.exercise.relative(self.root, &folder.join(&name));
         // PowerShell and cmd have no common way to set a variable, so there cargo sets it.
         let cargo_test = if cfg!(windows) {
@@ -155,15 +155,31 @@ impl Site<'_> {
     }
 }
 
-/// Creates a file for a plan without replacing an earlier one. Its name is relative to the exercise's `folder`.
-fn new_plan(folder: &Path, test: &str) -> io::Result<(String, File)> {
+/// Saves a plan without replacing an earlier one, unless a file has it already. Returns the name of the file, relative to the
+/// exercise's `folder`.
+fn save_plan(folder: &Path, test: &str, plan: &Plan) -> io::Result<String> {
     fs::create_dir_all(folder.join(PLANS))?;
+    let prefix = format!("{PLANS}/{}-", test.replace("::", "."));
+    let has_plan = |name: &str| {
+        let text = fs::read_to_string(folder.join(name)).unwrap_or_default();
+        read_plan(&text).is_ok_and(|saved| saved == *plan)
+    };
+    for entry in fs::read_dir(folder.join(PLANS))? {
+        let name = format!("{PLANS}/{}", entry?.file_name().display());
+        if name.starts_with(&prefix) && has_plan(&name) {
+            return Ok(name);
+        }
+    }
+
     let mut number = 1;
     loop {
-        let name = format!("{PLANS}/{}-{number}.json", test.replace("::", "."));
+        let name = format!("{prefix}{number}.json");
         match File::create_new(folder.join(&name)) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
-            file => return Ok((name, file?)),
+            file => {
+                writeln!(file?, "{}", serde_json::to_string_pretty(plan)?)?;
+                return Ok(name);
+            }
         }
     }
 }

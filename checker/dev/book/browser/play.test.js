@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -139,6 +139,20 @@ test("the picture of a failure leads into the game at its cursor", async () => {
   await page.close();
 });
 
+test("a double click in a picture asks watch mode for one game", async () => {
+  const { page, now } = await pictureAtCrash();
+  await page.evaluate(() => {
+    window.asked = 0;
+    window.fetch = async () => void window.asked++;
+    // Only watch mode has left its address.
+    document.head.append = (script) => (script.src.includes("watch.js") ? script.onload() : script.onerror());
+  });
+  await page.getByRole("button", { name: /^Take over/ }).dblclick();
+  await now.getByText("opens in a new tab").waitFor();
+  assert.equal(await page.evaluate(() => window.asked), 1);
+  await page.close();
+});
+
 test("in watch mode, one key in the picture starts the game; a stranger cannot", async (context) => {
   const tmux = (...words) => spawnSync("tmux", ["-u", "-f", "/dev/null", "-S", "tmux-socket", ...words], options).stdout;
   const onScreen = async (pattern) => {
@@ -175,7 +189,13 @@ test("a planted bug is found by hand, kept and replayed; closing the page ends t
   assert.equal(await verdict(board), "failed");
   const found = await board.locator(".play-outcome pre").innerText();
   assert.match(found, /^Expected n1 to have a value/);
+  await board.getByRole("button", { name: "Keep this run" }).dblclick();
   await press(board, "k");
+  assert.deepEqual(readdirSync(join(exercise, "plans")), [`${SCENARIO}-1.json`], "the same run is saved once");
+  await click(board, /Start over/, /Keep this run/);
+  assert.match(await news(), /^Saved as .*-2\.json/);
+  await click(board, ...steps, /Deliver/, /Deliver/, /Keep this run/);
+  assert.match(await news(), /^Saved as .*-1\.json/);
   if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-kept.png`, fullPage: true });
   const [replay, , asTest] = await board.locator(".play-kept code").allInnerTexts();
   for (const command of [replay, asTest]) {
@@ -244,6 +264,39 @@ test("a milestone opens with all nine nodes in view, and a write can be read bac
     if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-${size}.png` });
     assert.doesNotMatch(await board.innerText(), /\.{100}/, "large values are shortened");
   }
+  await page.close();
+  assert.deepEqual(await ended, [0, null]);
+});
+
+test("a plan with more nodes than usual has their names, their count, and room for them", async () => {
+  const cwd = join(course, "larger");
+  for (const file of ["Cargo.toml", "Cargo.lock", ".cargo"]) cpSync(join(course, file), join(cwd, file), { recursive: true });
+  symlinkSync(join(ROOT, "checker"), join(cwd, "checker"));
+  const folder = join(cwd, "exercises/why-distribute/crowd");
+  cpSync(join(ROOT, "exercises/why-distribute/scatter-gather"), folder, { recursive: true });
+  edit(join(folder, "Cargo.toml"), (text) => text.replace('"scatter-gather"', '"crowd"').replace("[[test]]", '[lib]\nname = "scatter_gather"\n\n[[test]]'));
+  edit(join(folder, "exercise.toml"), (text) => text.replace(/^page = .*/m, ""));
+  writeFileSync(join(folder, "stub.rs"), "");
+  writeFileSync(join(folder, "src/lib.rs"), readFileSync(join(ROOT, "solutions/why-distribute/scatter-gather/src/lib.rs"), "utf8").replace(/#\[path.*/, ""));
+  writeFileSync(join(cwd, "course.toml"), 'format = 1\ntitle = "T"\nedition = "students"\n[[chapter]]\nid = "why-distribute"\ntitle = "W"\nexercises = ["crowd"]\n');
+  const recorded = JSON.parse(readFileSync(join(ROOT, "book/traces/scatter-gather/late_results_change_nothing--counts-results.plan"), "utf8"));
+  const plan = { ...recorded, scenario: "every_promise_holds_whatever_goes_wrong", random: 1, faults: [{ fault: "cluster-size", last: 63 }] };
+  writeFileSync(join(cwd, "plan.json"), JSON.stringify(plan));
+
+  const { url, ended } = await serve("cargo checker play crowd --plan plan.json", cwd);
+  const { page, board } = await opened(url);
+  const count = async () => (await board.locator("option:checked").textContent()).match(/\((\d+) nodes\)$/)[1];
+  await click(board, /^Step/);
+  if (SCREENSHOTS) await page.screenshot({ path: `${SCREENSHOTS}/play-64.png` });
+  const workers = Array.from({ length: 63 }, (_, index) => `worker-${index + 1}`);
+  assert.deepEqual(await board.locator(".play-head b").allInnerTexts(), ["coordinator", ...workers]);
+  assert.equal(await count(), "64");
+  assert.ok((await board.locator(".play-packet").count()) > 0, "messages find room between the rows");
+
+  await click(board, /^worker-63:/, /Cut off/, /^worker-63:/);
+  assert.ok(await board.getByRole("button", { name: "Heal the cut between worker-63 and 63 nodes" }).isVisible());
+  await click(board, /Close/, /Start over/);
+  assert.equal(await count(), "6");
   await page.close();
   assert.deepEqual(await ended, [0, null]);
 });
