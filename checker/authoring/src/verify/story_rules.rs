@@ -32,7 +32,7 @@ pub fn check(programs: &[(&Built, &Option<Observed>)]) -> Vec<Line> {
             .map(|run| &run.result);
         for result in results.filter(|_| matches!(variant.kind, Kind::Wrong(_))) {
             let story = grading::story(&result.outcome).into_iter();
-            let reasons = story.flat_map(|story| broken(&variant.exercise, story));
+            let reasons = story.flat_map(|story| broken(variant.exercise, story));
             lines.extend(reasons.map(|reason| {
                 failed(
                     variant.name(),

@@ -148,3 +148,10 @@ fn only_nodes_that_share_no_key_can_rebuild_together() {
     assert_eq!(partners_of_n0(9), [3, 4, 5, 6]);
     assert!(partners_of_n0(3).is_empty());
 }
+
+/// In the tests of earlier milestones, a start is a plain number.
+impl From<u32> for Start {
+    fn from(count: u32) -> Start {
+        Start(count.into())
+    }
+}

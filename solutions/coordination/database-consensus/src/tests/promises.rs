@@ -9,7 +9,7 @@ fn an_acceptor_keeps_its_promise() {
     let ballot = |counter, node| Ballot {
         counter,
         node,
-        start: 1,
+        start: 1_u32.into(),
     };
     let mut disk = Disk::new();
     acceptor::prepare(&mut disk, "x".into(), ballot(2, 0));

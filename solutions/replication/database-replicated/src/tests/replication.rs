@@ -6,7 +6,7 @@ use super::*;
 pub fn call_id(number: u64) -> CallId {
     CallId {
         node: 0,
-        start: 1,
+        start: 1_u32.into(),
         number,
     }
 }
