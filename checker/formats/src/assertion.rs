@@ -166,7 +166,7 @@ impl BrokenAssertion {
 }
 
 /// Shortens two `Debug` texts, but keeps the place where they begin to differ.
-fn contrasted(texts: [&str; 2]) -> [String; 2] {
+pub fn contrasted(texts: [&str; 2]) -> [String; 2] {
     let mut terms = texts.map(|text| Value::of(text).detailed(""));
     if terms[0] == terms[1] {
         terms = texts.map(str::to_owned);

@@ -321,6 +321,7 @@ fn the_event_that_last_changed_a_field_is_shown_however_old_it_is() {
         timer: format!("Beat({number})"),
     });
     let mut trace = only(timers.chain([What::Reply { call: 0 }]));
+    trace.calls = everything().calls;
     for (beats, event) in trace.events.iter_mut().enumerate() {
         event.state = Some(format!("Node {{ beats: {beats}, leads: {} }}", beats >= 7));
     }

@@ -105,7 +105,7 @@ fn a_call_without_a_row_is_listed() {
     calls.push(lost);
 
     let report = run(&broken(story));
-    assert!(has_label(&report, "Also sent"), "{report}");
+    assert!(has_label(&report, "Besides"), "{report}");
     assert!(report.contains("`Add(77)`"), "{report}");
     assert!(!report.contains("sends `Add(1)`"), "{report}");
 }

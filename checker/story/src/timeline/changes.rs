@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use formats::Time;
+use formats::assertion::contrasted;
 use formats::label::{Value, shorten};
 use formats::order::OrderBy;
 
@@ -86,6 +87,10 @@ pub fn has_changes(before: &str, after: &str) -> bool {
         return false;
     }
 
+    if is_cut(before) || is_cut(after) {
+        return !changes(before, after).is_empty();
+    }
+
     let (old, new) = (Value::shallow(before), Value::shallow(after));
     let is_container = is_collection(&old) || has_keys(&old);
     if !are_alike(&old, &new) || !is_container && wrapped(&old).is_none() {
@@ -106,6 +111,11 @@ pub fn has_changes(before: &str, after: &str) -> bool {
     let mut fields = Vec::from_iter(pairs.map(|(one, other)| (one.1.text, other.1.text)));
     fields.order_by_key(|(_, after)| after.len());
     fields.iter().any(|(one, other)| has_changes(one, other))
+}
+
+/// Whether the trace has only the beginning of this value. It cuts states that are very long.
+pub fn is_cut(value: &str) -> bool {
+    value.ends_with('…')
 }
 
 /// The names and values of the fields of a state. One without named fields has a single value, with an empty name.
@@ -327,6 +337,9 @@ fn compare_values(
     longest: usize,
     found: &mut Vec<Change>,
 ) {
+    if is_cut(before.text) || is_cut(after.text) {
+        return up_to_cut(path, before, after, longest, found);
+    }
     let is_alike = are_alike(before, after);
     let is_collection = is_alike && is_collection(before);
     if is_alike && has_keys(before) && has_keys(after) {
@@ -355,7 +368,7 @@ fn compare_values(
     }
 
     let field = path.rsplit('.').next().unwrap_or_default();
-    let (old, new) = (text(before, field, longest), text(after, field, longest));
+    let [old, new] = distinct([before, after], field, longest);
     let goes_back = match is_collection {
         true => {
             before.parts.iter().any(|part| !after.parts.contains(part))
@@ -373,6 +386,51 @@ fn compare_values(
         shape,
         ..change(path, [Some(old), Some(new)], goes_back)
     });
+}
+
+/// The texts of two different values. If they differ only where a row has no room, it shows that place.
+fn distinct(values: [&Value<'_>; 2], field: &str, longest: usize) -> [String; 2] {
+    let texts = values.map(|value| text(value, field, longest));
+    if texts[0] == texts[1] {
+        return contrasted(values.map(|value| value.text));
+    }
+    texts
+}
+
+/// Compares the parts that both values have in the same place. What lies beyond a cut is unknown,
+/// and has not been removed.
+fn up_to_cut(
+    path: &str,
+    before: &Value<'_>,
+    after: &Value<'_>,
+    longest: usize,
+    found: &mut Vec<Change>,
+) {
+    if !are_alike(before, after) {
+        return;
+    }
+    let pairs = before.parts.iter().zip(&after.parts);
+    for (index, ((key, one), (_, other))) in pairs
+        .take_while(|(one, other)| one.0 == other.0)
+        .enumerate()
+    {
+        let path = match key {
+            Some(_) => path_of(path, before, key),
+            None if before.bracket == Some('[') => format!("{path}[{index}]"),
+            None if before.parts.len() == 1 => path.to_owned(),
+            None => return,
+        };
+        compare(&path, one.text, other.text, longest, found);
+    }
+}
+
+/// The path of a field of a struct, or of an entry of a map.
+fn path_of(path: &str, whole: &Value<'_>, key: &Option<Value<'_>>) -> String {
+    match (whole.name, path) {
+        ("", _) => format!("{path}[{}]", with_units(&key_of(key))),
+        (_, "") => key_of(key),
+        _ => format!("{path}.{}", key_of(key)),
+    }
 }
 
 /// A tuple is taken apart only if that leaves out some entries of a collection. Its parts have no
@@ -425,11 +483,7 @@ fn by_key(
             None => gone.push(part),
             Some((_, other)) if other == value => {}
             Some((_, other)) => {
-                let path = match (before.name, path) {
-                    ("", _) => format!("{path}[{}]", with_units(&key_of(key))),
-                    (_, "") => key_of(key),
-                    _ => format!("{path}.{}", key_of(key)),
-                };
+                let path = path_of(path, before, key);
                 compare(&path, value.text, other.text, longest, found);
             }
         }
@@ -466,7 +520,7 @@ fn by_element(
                 push(
                     found,
                     &path,
-                    [one, other].map(|value| Some(text(value, "", longest))),
+                    distinct([one, other], "", longest).map(Some),
                     true,
                 );
             }

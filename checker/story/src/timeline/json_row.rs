@@ -158,7 +158,7 @@ fn effects(trace: &Trace, step: &Step) -> Vec<String> {
         .iter()
         .map(|(words, to)| format!("sends {words} to {}", shorten(&to.join(", "), 60)));
     effects.extend(sends);
-    if step.is_whole && !step.is_fault() && step.input != Input::Start {
+    if step.has_known_changes() && !step.is_fault() && step.input != Input::Start {
         match (step.has_changed(), step.has_spoken()) {
             (false, false) => effects.push("no change, sends nothing".to_owned()),
             (false, true) => effects.insert(0, "no change".to_owned()),

@@ -22,6 +22,8 @@ const NAME: usize = 12;
 const MARGIN: usize = 3;
 /// The space between columns, and the indentation of effects below their input.
 const GAP: usize = 2;
+/// No column of ordinary text takes more bytes than this.
+const MOST_BYTES: usize = 8;
 const UNCHANGED: &str = "unchanged:";
 /// The most lines of unchanged fields.
 const UNCHANGED_LINES: usize = 3;
@@ -143,9 +145,10 @@ impl Columns {
     pub fn lines(&self, row: &Cells, mark: Mark, height: usize) -> Vec<StyledLine> {
         // The first line of unchanged fields matters more than routine effects, and the others less.
         let spare = |least| height.saturating_sub(self.height(row, least));
-        let fields = match spare(Priority::Ordinary) {
-            0 => Vec::new(),
-            _ => self.unchanged(row, spare(Priority::Routine).clamp(1, UNCHANGED_LINES)),
+        let fields = if row.unchanged.is_empty() || spare(Priority::Ordinary) == 0 {
+            Vec::new()
+        } else {
+            self.unchanged(row, spare(Priority::Routine).clamp(1, UNCHANGED_LINES))
         };
         let body = [self.body(row, height - fields.len()), fields].concat();
         self.with_margin(row, mark, body)
@@ -354,7 +357,8 @@ impl fmt::Display for Mark {
 /// Wraps a text, and indents all lines but the first. It breaks outside brackets if that fills half the line.
 pub fn hanging(mut text: &str, room: usize) -> Vec<String> {
     let (mut lines, mut indent) = (Vec::new(), "");
-    while indent.len() + text.width() > room.max(3) {
+    // Measuring all the rest for each line would take minutes for a value of some megabytes.
+    while text.len() > MOST_BYTES * room.max(3) || indent.len() + text.width() > room.max(3) {
         let (mut used, mut depth, mut best) = (indent.len(), 0, (i32::MIN, 0));
         for (at, letter) in text.char_indices() {
             let is_tied = ["from", " to", "→", " ="]

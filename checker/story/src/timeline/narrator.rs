@@ -11,7 +11,7 @@ use formats::order::OrderBy;
 use formats::trace::{Fate, TraceMessage, TraceSpanKind};
 
 use super::change_words;
-use super::changes::{Change, LONGEST, changes, elide, unchanged};
+use super::changes::{Change, LONGEST, changes, elide, is_cut, unchanged};
 use super::emphasis::{Emphasis, is_of_supplied_node, stores_only_on_disk};
 use super::focus::Focus;
 use super::input_words;
@@ -140,7 +140,11 @@ impl Narrator<'_> {
         for effect in &mut effects {
             effect.text = self.with_short_ids(&effect.text);
         }
-        if effects.is_empty() && step.is_whole && !step.is_fault() && step.input != Input::Start {
+        if effects.is_empty()
+            && step.has_known_changes()
+            && !step.is_fault()
+            && step.input != Input::Start
+        {
             effects.push(Effect::new(
                 Style::Faint,
                 Priority::Leading,
@@ -151,7 +155,7 @@ impl Narrator<'_> {
         effects.extend(printed.map(|line| Effect::new(Style::Printed, Priority::Essential, line)));
 
         let mut fields = Vec::new();
-        if self.marks.shows_unchanged(index) && step.is_whole {
+        if self.marks.shows_unchanged(index) && step.has_known_changes() {
             fields = unchanged(&step.state, &step.changes);
         }
         // The check may look long after the deadline that it reports.
@@ -357,7 +361,9 @@ impl Narrator<'_> {
         if keep_most_important(&mut effects, self.limit(MOST_LISTED)) > 0 {
             effects.push(remark(format!("({} changes in all)", changes.len())));
         }
-        if !step.is_whole && step.follows_gap && changes.is_empty() {
+        if is_cut(&step.state) {
+            effects.push(remark("(only part of the state is recorded)".to_owned()));
+        } else if !step.is_whole && step.follows_gap && changes.is_empty() {
             effects.push(remark("(changes not recorded)".to_owned()));
         }
         effects

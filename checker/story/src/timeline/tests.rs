@@ -289,3 +289,22 @@ fn evidence_counts_instead_of_the_text_unless_it_is_damaged() {
         assert!(first(&trace, 1)[0].starts_with(&format!("s0 timer Answer({marked}")));
     }
 }
+
+#[test]
+fn a_change_always_shows_a_difference() {
+    let state = |middle: u8| format!("N {{ text: \"{0}{middle}{0}\" }}", "0123456789".repeat(30));
+    let [change] = &changes(&state(1), &state(2))[..] else {
+        panic!("one field changes");
+    };
+    assert_ne!(change.before, change.after);
+}
+
+#[test]
+fn what_a_cut_state_lacks_is_not_called_a_change() {
+    let before = "N { raft: R { term: 9, log: [E { id: 1 }, E { id: 2 }, E { i…";
+    let after = "N { raft: R { term: 10, log: [E { id: 1 }, E { id: 2 }, E…";
+    let whole = "N { raft: R { term: 10, log: [E { id: 1 }, E { id: 2 }, E { id: 3 }] }, up: 1 }";
+    for after in [after, whole] {
+        assert_eq!(describe_changes(before, after), ["raft.term 9 → 10"]);
+    }
+}

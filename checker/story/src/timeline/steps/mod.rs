@@ -17,6 +17,7 @@ use formats::order::OrderBy;
 use formats::selection::Blame;
 use formats::trace::{Trace, TraceSpanKind, TraceTimer};
 
+use super::changes::is_cut;
 use crate::validate::can_be_drawn;
 use changes::StepChanges;
 pub use writes::Writes;
@@ -264,7 +265,12 @@ impl Step {
     /// Whether it is known to have no effect, apart from timers.
     pub fn is_idle(&self) -> bool {
         let has_effect = self.has_changed() || self.has_spoken() || !self.notes.is_empty();
-        self.is_whole && !has_effect
+        self.has_known_changes() && !has_effect
+    }
+
+    /// Whether the trace has all its changes, so that "no change" can be said of it.
+    pub fn has_known_changes(&self) -> bool {
+        self.is_whole && !is_cut(&self.state)
     }
 
     pub fn is_idle_timer(&self) -> bool {
