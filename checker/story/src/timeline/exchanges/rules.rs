@@ -36,7 +36,9 @@ const RULES: [(usize, Rule); 16] = [
     (LONGEST, Rule::Frequent(Likeness::SameKinds, 3)),
 ];
 
-/// The most lines of exchanges. With what surrounds them, a report has about 150.
+/// Beyond this many lines, a story even loses faults and changes to the keys of its failure.
+const LIMIT: usize = 200;
+/// The most lines that it has otherwise. With what surrounds them, a report has about 150.
 const LONGEST: usize = 115;
 /// If time runs out, the states at the end take about this many of those lines.
 const END_STATE: usize = 20;
@@ -110,7 +112,8 @@ pub fn choose(
     } else {
         LONGEST
     };
-    folder.make_room(&|folds| fits(folds, room));
+    folder.make_room(Worth::Unusual, &|folds| fits(folds, room));
+    folder.make_room(Worth::Kept, &|folds| fits(folds, LIMIT));
     folder.folds
 }
 
@@ -349,16 +352,17 @@ impl<'f> Folder<'f> {
             .fold_where(Fold::Early, |exchange| folded.contains(&exchange));
     }
 
-    /// Folds the least telling exchanges, from the earliest, until the story fits.
-    fn make_room(&mut self, fits: &dyn Fn(&Folds) -> bool) {
+    /// Folds exchanges up to a worth, from the least telling and the earliest, until the story fits.
+    fn make_room(&mut self, most: Worth, fits: &dyn Fn(&Folds) -> bool) {
         if fits(&self.folds) {
             return;
         }
-        let worth = worth(self.narrator, self.grouping, &self.folds, &|it| {
-            self.is_kept(it)
-        });
-        let mut candidates =
-            Vec::from_iter(self.folds.shown().filter(|it| worth[*it] < Worth::Evidence));
+        let is_kept = |exchange: usize| {
+            let steps = &self.grouping.exchanges[exchange];
+            self.kept.contains(&exchange) || changes_any(self.narrator, steps, &self.keys)
+        };
+        let worth = worth(self.narrator, self.grouping, &self.folds, &is_kept);
+        let mut candidates = Vec::from_iter(self.folds.shown().filter(|it| worth[*it] <= most));
         candidates.order_by_key(|exchange| worth[*exchange]);
 
         // Writing a draft takes long, so there are only a few.

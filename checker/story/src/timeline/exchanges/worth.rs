@@ -21,7 +21,7 @@ pub enum Worth {
     Related,
     /// It is of a rare kind, has a note, or comes just before the failure.
     Unusual,
-    /// It is a fault, or is kept for another reason.
+    /// It is a fault, belongs to a cited call, or changes a key of the failure.
     Kept,
     /// It shows the failure itself, or the call that fails.
     Evidence,
@@ -60,7 +60,7 @@ pub fn worth(
         let has_note = !steps[first].notes.is_empty();
         if grouping.evidence.contains(&first) || focus.failed_request == Some(first) {
             Worth::Evidence
-        } else if ends_fault {
+        } else if ends_fault || !folds.is_shown(exchange) {
             Worth::Background
         } else if is_kept(exchange) {
             Worth::Kept
