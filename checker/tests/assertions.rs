@@ -38,7 +38,7 @@ mod outage {
 
 #[test]
 fn my_strict_test() {
-    cluster().fail_on_assertions().check(|sim| {
+    cluster().fail_on_assertions().without_witnesses().check(|sim| {
         sim.isolate(NodeId::new(0));
         let _ = sim.ask(NodeId::new(1), Request::HowMuch, ms(900));
     });

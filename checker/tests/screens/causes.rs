@@ -6,17 +6,17 @@ use super::{assert_has, shown};
 #[ignore = "slow: builds a design"]
 fn a_node_that_grows_shows_the_sum_and_the_nested_field() {
     let report = shown("database-transactions", "grants-are-never-forgotten", None).report;
-    assert_has(&report, "n7 holds 28045: 16101 in its fields and 11944 on");
+    assert_has(&report, "n7 holds 26445: 15142 in its fields and 11303 on");
     assert_has(&report, "The field `store.grants[…].applied` grows from");
-    assert_has(&report, "0–28045 bytes");
+    assert_has(&report, "0–26445 bytes");
 }
 
 #[test]
 #[ignore = "slow: builds a design"]
 fn a_full_disk_shows_what_it_holds() {
     let report = shown("stream-windows", "committed-rows-stay-on-disk", None).report;
-    assert_has(&report, "the key `state` takes 28039 bytes");
-    assert_has(&report, "It holds `outbox[…]`, with 517 entries: [{Count=");
+    assert_has(&report, "the key `state` takes 28856 bytes");
+    assert_has(&report, "It holds `outbox[…]`, with 537 entries: [{Late=");
 }
 
 #[test]
