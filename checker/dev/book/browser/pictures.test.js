@@ -18,7 +18,7 @@ const STORIES = {
   delay: { drawn: { ".fl-arrow.fl-late": 1 }, said: "5 ms late", step: ["5 ms late", "n1", /newest: Some\(1\)/] },
   "late-copy": { drawn: { ".fl-arrow.fl-copy": 1 }, said: "again", step: ["again", "n1", /value: 2/] },
   partition: { drawn: { ".fl-wall": 1, ".fl-gone": 2, ".fl-divider": 3 }, said: "cut", step: ["stopped by a partition", "server", /total: 0/] },
-  "one-way": { drawn: { ".fl-one-way": 1, ".fl-teeth": 1, ".fl-gone": 1 }, said: "cut one way: n0", step: ["stopped", "n1", /newest: None/] },
+  "one-way": { drawn: { ".fl-one-way": 1, ".fl-teeth": 1, ".fl-gone": 1 }, said: "nothing from n0 reaches n1", step: ["stopped", "n1", /newest: None/] },
   crash: { drawn: { ".fl-down": 1, ".fl-crash": 1 }, said: "crash, loses x", step: ["crashes", "n1", /memory gone/] },
   "crash-and-restart": { drawn: { ".fl-down": 1, ".fl-gone": 5 }, said: "down", step: ["restarts", "n1", /copy: \{\}/] },
   pause: { drawn: { ".fl-paused": 1 }, said: "paused", step: ["is paused", "worker-a", /paused[^]*holds: true/] },
