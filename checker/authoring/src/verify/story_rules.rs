@@ -5,15 +5,12 @@
 
 use std::collections::BTreeSet;
 
-use checker::report::story::{Told, told};
-use checker::report::{Detail, Next};
-use course::model::Exercise;
 use formats::callbacks::callbacks;
 use formats::list::MOST_LISTED;
 use formats::record::Story;
 use formats::trace::{EventKind, Trace};
 use runner::grading;
-use story::timeline::{Exchanges, StyledLine, Table, Timeline};
+use story::timeline::{Exchanges, Style, StyledLine, Table, Timeline};
 
 use super::check::{Line, failed};
 use super::runs::Observed;
@@ -32,7 +29,7 @@ pub fn check(programs: &[(&Built, &Option<Observed>)]) -> Vec<Line> {
             .map(|run| &run.result);
         for result in results.filter(|_| matches!(variant.kind, Kind::Wrong(_))) {
             let story = grading::story(&result.outcome).into_iter();
-            let reasons = story.flat_map(|story| broken(variant.exercise, story));
+            let reasons = story.flat_map(broken);
             lines.extend(reasons.map(|reason| {
                 failed(
                     variant.name(),
@@ -47,29 +44,10 @@ pub fn check(programs: &[(&Built, &Option<Observed>)]) -> Vec<Line> {
     lines
 }
 
-fn broken(exercise: &Exercise, story: &Story) -> Vec<String> {
-    let Some(trace) = &story.trace else {
-        return Vec::new();
-    };
+fn broken(story: &Story) -> Vec<String> {
     // Only an invariant fails at no line of the suite.
-    let mut broken = broken_by_rows(trace, story.place.is_none());
-
-    let report = told(
-        exercise,
-        story,
-        Told::Promise,
-        Next::Elsewhere,
-        Detail::Rows,
-    );
-    let is_item = |line: &String| {
-        let number = line.trim_start().split_once(". ");
-        line.starts_with("    ") && number.is_some_and(|(number, _)| number.parse::<u32>().is_ok())
-    };
-    // The faults and the calls are numbered together.
-    if report.iter().filter(|line| is_item(line)).count() > 2 * (MOST_LISTED + 1) {
-        broken.push("lists too many faults or calls".to_owned());
-    }
-    broken
+    let traces = story.trace.iter();
+    Vec::from_iter(traces.flat_map(|trace| broken_by_rows(trace, story.place.is_none())))
 }
 
 fn broken_by_rows(trace: &Trace, is_invariant: bool) -> Vec<String> {
@@ -121,6 +99,15 @@ fn broken_by_rows(trace: &Trace, is_invariant: bool) -> Vec<String> {
                 .filter(is_empty)
                 .map(|change| format!("shows no difference in `{change}`")),
         );
+    }
+
+    for &step in &displayed {
+        let cells = timeline.cells(step);
+        let changes = cells.effects.iter().filter(|it| it.style == Style::Change);
+        let messages = cells.effects.iter().filter(|it| it.text.starts_with('→'));
+        if changes.count().max(messages.count()) > MOST_LISTED {
+            broken.push(format!("lists too many effects at {} ms", cells.time));
+        }
     }
 
     broken.extend(omitted_despite_all(trace, timeline));

@@ -85,6 +85,8 @@ fn now(case: &str) -> Finished {
 fn portable(mut verdict: Verdict) -> Verdict {
     if let Verdict::Broken(story) | Verdict::Crashed(story) = &mut verdict {
         story.place = None;
+        // It is only a drawing of the trace.
+        story.diagram.clear();
         let failure = &mut story.trace.as_mut().unwrap().failure;
         if let Some(site) = &mut failure.panic_site {
             site.functions.clear();

@@ -148,6 +148,7 @@ const IN_VERDICTS: &[Harmless] = &[
             "authoring/src/verify/book.rs",
             "authoring/src/verify/hints.rs",
             "authoring/src/verify/hunt.rs",
+            "authoring/src/verify/story_rules.rs",
             "course/src/book/uses.rs",
         ],
     },
