@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use course::model::{Exercise, Scenario};
 use tempfile::TempDir;
 
-use super::artifact::slug;
+use super::artifact_paths::slug;
 use super::event::Event;
 use super::outcome::{ScenarioResult, story};
 use super::steps::{Step, Steps};

@@ -6,6 +6,7 @@
 
 mod analysis;
 mod artifact;
+mod artifact_paths;
 pub mod assertions;
 mod attempt;
 mod broken_assertion;
@@ -53,8 +54,10 @@ use course::model::{Exercise, Scenario};
 use crate::processes::block_on;
 
 pub use artifact::{
-    about, artifact_folder, draw, draw_analyzed, draw_passing, draw_run, is_superseded,
-    is_unshrunk, last_plan, plan_of, save, saved_picture, saved_plan, saved_trace, slug,
+    about, draw, draw_analyzed, draw_passing, draw_run, is_superseded, is_unshrunk, save,
+};
+pub use artifact_paths::{
+    artifact_folder, last_plan, plan_of, saved_picture, saved_plan, saved_trace, slug,
 };
 pub use build::{
     Build, Optimizer, UNOPTIMIZED_SIMULATOR, compiler_warnings, wrap_compiler_if_asked,
@@ -66,10 +69,10 @@ pub use hint_topics::HintTopics;
 pub use launch::{Confine, Launch};
 pub use mistakes::give_hints;
 pub use options::{Options, SWITCH_VARIABLE};
-pub use outcome::{Outcome, ScenarioResult, story};
+pub use outcome::{Outcome, RunSource, ScenarioResult, story};
 pub use own_test::OwnTest;
 pub use ranking::{failures, primary_failure, rank_failures, story_size};
-pub use replay_command::{RunSource, replay_command, scenario_command};
+pub use replay_command::{replay_command, scenario_command};
 pub use reuse::forget_results;
 pub use sample::sample;
 pub use scan::Scan;

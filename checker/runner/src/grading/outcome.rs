@@ -5,7 +5,19 @@ use std::path::PathBuf;
 use course::model::Scenario;
 use formats::record::{Difference, Effort, Invocation, Place, Story};
 
-use super::replay_command::RunSource;
+/// Where `replay` finds the run of a result.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum RunSource {
+    /// In the plan that was saved for the result, or else by the scenario's usual search.
+    #[default]
+    Scenario,
+    /// In the random run with this seed.
+    Seed(u64),
+    /// In the plan in this file.
+    Plan(PathBuf),
+    /// Nowhere: the grading saves its plans when it ends, and may find a different run by then.
+    Unsaved,
+}
 
 /// The result of one scenario.
 #[derive(Clone, Debug, PartialEq)]

@@ -9,7 +9,7 @@ use course::recordings::plan;
 use course::rust_source::lexer::tokens;
 use walkdir::WalkDir;
 
-use super::artifact::{artifact_folder, modified, saved_plan};
+use super::artifact_paths::{artifact_folder, modified, saved_plan};
 use super::build::suite_copy;
 use super::{Build, Event, Graded, Outcome};
 use crate::cargo::{self, Call, Severity};

@@ -1,27 +1,13 @@
 //! The command that shows a run again. Reports and pictures get it only from here.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use course::model::Exercise;
 
-use super::artifact::plan_of;
+use super::artifact_paths::plan_of;
 use super::broken_assertion;
-use super::outcome::ScenarioResult;
+use super::outcome::{RunSource, ScenarioResult};
 use crate::shell;
-
-/// Where `replay` finds the run of a result.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum RunSource {
-    /// In the plan that was saved for the result, or else by the scenario's usual search.
-    #[default]
-    Scenario,
-    /// In the random run with this seed.
-    Seed(u64),
-    /// In the plan in this file.
-    Plan(PathBuf),
-    /// Nowhere: the grading saves its plans when it ends, and may find a different run by then.
-    Unsaved,
-}
 
 /// The command that shows the run of `result` again, if there is one.
 pub fn replay_command(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> Option<String> {

@@ -8,10 +8,10 @@ use serde_json::Value;
 
 use super::claims::{Activity, Claims};
 use super::scope::Scope;
-use super::shrink::InnerList;
 use crate::basics::panics::{AlwaysBroken, Caught, SuiteAtFault, tidy};
 use crate::basics::promise::Broken;
 use crate::faults::{Faults, LoadLimits, Pattern};
+use crate::node::inner_list::InnerList;
 use crate::node::payload::Payload;
 use crate::node::storm::Storm;
 use crate::plan::{Detour, Fault, MessageKey};

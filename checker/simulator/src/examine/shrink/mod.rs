@@ -7,8 +7,6 @@
 mod in_place;
 mod inner_lists;
 
-pub(crate) use inner_lists::InnerList;
-
 use super::budget::Budget;
 use super::ddmin::{LONG_LIST, Progress, ddmin, shortest_prefix};
 use super::experiment::{Cause, FaultChoice, Input, Operation, Outcome, Watch};
