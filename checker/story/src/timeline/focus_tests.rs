@@ -23,7 +23,7 @@ fn blamed_response(message: &str) -> Run {
 fn table(run: &Run) -> String {
     let timeline = run.timeline();
     let last = Exchanges::of(&timeline).displayed().max();
-    assert_eq!(last, timeline.last_relevant());
+    assert_eq!(last, timeline.focus.last);
     text(Table::of_short_run(&timeline, 80, 0).lines(&timeline))
 }
 

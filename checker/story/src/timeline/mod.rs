@@ -164,11 +164,6 @@ impl<'t> Timeline<'t> {
         self.focus.has_timed_out
     }
 
-    /// The last step that the failure can depend on. `None` if the run passes.
-    pub fn last_relevant(&self) -> Option<usize> {
-        self.focus.last
-    }
-
     /// The callback that panics, or breaks an assertion. Most runs have none.
     pub fn suspect(&self) -> Option<&Suspect> {
         self.marks.suspect.as_ref()
