@@ -281,6 +281,14 @@ fn an_owners_table_and_decisions_give_the_same_grades() {
     }
 }
 
+/// A story without the command that replays it, which says where its plan is.
+fn without_command(story: &str) -> Vec<&str> {
+    story
+        .lines()
+        .filter(|line| line.trim() != "Replay" && !line.contains("cargo checker replay"))
+        .collect()
+}
+
 #[test]
 fn a_kept_plan_shows_its_failure_again() {
     let desk = Desk::new();
@@ -299,9 +307,12 @@ fn a_kept_plan_shows_its_failure_again() {
 
         let saved = format!("target/faultline/{ID}-{scenario}.plan.json");
         desk.write(&saved, &plan);
-        assert_eq!(desk.run("replay request-reply", 1), story);
         let by_name = format!("replay request-reply --scenario {scenario}");
-        assert_eq!(desk.run(&by_name, 1), story);
+        for command in ["replay request-reply", &by_name] {
+            let again = desk.run(command, 1);
+            assert!(!again.contains("kept.json"), "{again}");
+            assert_eq!(without_command(&again), without_command(&story));
+        }
         fs::remove_file(desk.folder.join(saved)).unwrap();
     }
 }
