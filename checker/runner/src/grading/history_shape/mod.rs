@@ -46,7 +46,7 @@ fn restarts_by(trace: &Trace, time: Time) -> bool {
 }
 
 /// A node that sends the same message again counts only if that has an effect. Otherwise, every
-/// heartbeat would.
+/// heartbeat would. A message that a new call causes is not a retry, even if it equals an old one.
 fn repeats_a_message(trace: &Trace) -> bool {
     let mut received = BTreeSet::new();
     trace.events.iter().enumerate().any(|(index, event)| {
@@ -55,8 +55,27 @@ fn repeats_a_message(trace: &Trace) -> bool {
         };
         let sent = &trace.messages[message];
         let is_repeated = !received.insert((sent.from, sent.to, &sent.contents));
-        is_repeated && (sent.copy_of.is_some() || changes_its_node(trace, index))
+        let is_effective_retry =
+            || changes_its_node(trace, index) && !stems_from_call(trace, index);
+        is_repeated && (sent.copy_of.is_some() || is_effective_retry())
     })
+}
+
+/// Whether only messages, and no timer or restart, lead from a call to this event.
+fn stems_from_call(trace: &Trace, mut event: usize) -> bool {
+    loop {
+        match trace.events[event].what {
+            EventKind::Request { .. } => return true,
+            EventKind::Deliver { message } => {
+                let sent = &trace.messages[message];
+                match sent.cause {
+                    Some(cause) if cause < event && sent.copy_of.is_none() => event = cause,
+                    _ => return false,
+                }
+            }
+            _ => return false,
+        }
+    }
 }
 
 /// Whether the callback that begins with this event changes the node's memory or disk.

@@ -160,6 +160,11 @@ fn a_message_is_repeated_if_a_copy_arrives_or_a_retry_has_an_effect() {
     assert_eq!(retried().changing_state().facts(), [RepeatedMessage]);
     assert_eq!(retried().facts(), []);
 
+    let mut for_a_new_call = once().request(2, "Get").message(3, 1, "Store", None);
+    for_a_new_call.0.messages[1].cause = Some(1);
+    let facts = for_a_new_call.changing_state().facts();
+    assert!(!facts.contains(&RepeatedMessage), "{facts:?}");
+
     let only_the_copy = Run::new().message(2, 1, "Store", Some(0));
     assert_eq!(only_the_copy.facts(), []);
 }

@@ -50,8 +50,14 @@ impl Writer<'_> {
         if self.grouping.last_of_call == Some(self.grouping.first(exchange))
             && let Some(call) = self.narrator.focus.failed_call
         {
-            let request = self.displayed(&self.narrator.steps.trace.calls[call].request);
-            let text = format!("(the last recorded event that follows from {request})");
+            let trace = &self.narrator.steps.trace;
+            let request = self.displayed(&trace.calls[call].request);
+            // A gap hides the causes of the events after it.
+            let text = if trace.events.iter().any(|event| event.gap.is_some()) {
+                format!("(the last event that is known to follow from {request})")
+            } else {
+                format!("(the last recorded event that follows from {request})")
+            };
             parts.push(Part {
                 separator: None,
                 ..Part::new(Style::Wrong, text)
