@@ -16,6 +16,8 @@ pub mod chart;
 pub mod check_message;
 mod client;
 #[doc(hidden)]
+pub mod confirmation;
+#[doc(hidden)]
 pub mod cost_note;
 #[doc(hidden)]
 pub mod debrief;

@@ -156,6 +156,8 @@ pub use harness::graded::graded;
 #[doc(hidden)]
 pub use harness::or_five;
 #[doc(hidden)]
+pub use harness::remote;
+#[doc(hidden)]
 pub use suite::replayer::Replayer;
 
 // For the course's own suites.

@@ -19,7 +19,7 @@ thread_local! {
 
 /// Returns whether `T` is a hash table, or an iterator over one, whose order changes from run to run.
 #[inline(always)]
-pub(crate) fn is_random<T>() -> bool {
+pub fn is_random<T>() -> bool {
     // The compiler decides this pattern, so lists pay nothing.
     let name = type_name::<T>();
     matches!(name.as_bytes(), [b'&', b's' | b'h', ..] | [b's' | b'h', ..]) && is_random_table(name)

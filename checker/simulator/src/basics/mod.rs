@@ -20,6 +20,7 @@ pub(crate) mod panics;
 pub(crate) mod promise;
 pub(crate) mod pulse;
 pub(crate) mod random;
+pub(crate) mod remote;
 pub(crate) mod safety;
 pub(crate) mod salt;
 pub(crate) mod sorting;

@@ -3,7 +3,9 @@
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::fmt;
-use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, panic_any, set_hook, take_hook};
+use std::panic::{
+    AssertUnwindSafe, PanicHookInfo, catch_unwind, panic_any, resume_unwind, set_hook, take_hook,
+};
 use std::sync::Once;
 
 use crate::basics::{cut, stack};
@@ -40,6 +42,20 @@ pub fn suite_is_at_fault(why: &dyn fmt::Display) -> ! {
         panic_any(SuiteAtFault(why.to_string()));
     }
     panic!("{why}");
+}
+
+/// Panics as if the code at `place` had, which ran in another process.
+pub fn panic_at(place: Place) -> ! {
+    if !CATCHING.get() {
+        panic!("{}", place.text);
+    }
+    let place = Place {
+        file: cut::text(&place.file),
+        text: cut::text(&place.text),
+        ..place
+    };
+    CAUGHT.set(Some(place));
+    resume_unwind(Box::new(()));
 }
 
 /// Returns whether a panic would end in [`catch`].

@@ -56,6 +56,21 @@ impl Random {
         }
     }
 
+    /// Returns all that the next numbers depend on.
+    #[doc(hidden)]
+    pub fn state(&self) -> [u8; 32] {
+        self.stream.state()
+    }
+
+    /// Continues a stream from its [`Random::state`].
+    #[doc(hidden)]
+    pub fn from_state(state: [u8; 32]) -> Random {
+        Random {
+            stream: Xoshiro256PlusPlus::from_seed(state),
+            is_marked: false,
+        }
+    }
+
     /// Returns a number below `bound`. All are equally likely.
     ///
     /// # Panics

@@ -18,7 +18,11 @@ pub(super) fn note(inquiry: &Inquiry<'_>, which: &Which, seeds: u64) -> Option<S
     }
 
     let parts = match which {
-        Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => return None,
+        Which::Seed(_)
+        | Which::Plan(_)
+        | Which::Untold(_)
+        | Which::Shrunk(_)
+        | Which::Confirmation => return None,
         Which::Part { .. } => 0,
         Which::All { .. } | Which::UntilFound | Which::Thorough => parts(inquiry, seeds),
     };
@@ -29,7 +33,7 @@ pub(super) fn note(inquiry: &Inquiry<'_>, which: &Which, seeds: u64) -> Option<S
     })
 }
 
-fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
+pub(super) fn parts(inquiry: &Inquiry<'_>, seeds: u64) -> u64 {
     let settings = inquiry.experiment.settings();
     let planned = match settings.extended_work {
         Some(work) => work.saturating_mul(seeds) / settings.seeds.max(1),

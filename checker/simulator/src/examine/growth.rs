@@ -49,7 +49,7 @@ impl Inquiry<'_> {
     /// fails.
     pub(super) fn growth(&mut self) -> Option<Verdict> {
         let settings = self.experiment.settings();
-        if settings.bounded.is_empty() {
+        if settings.bounded.is_empty() || self.is_confirming {
             return None;
         }
         let many = settings.many_operations.unwrap_or(MANY);

@@ -9,6 +9,7 @@ mod breakpoint;
 mod budget;
 mod charted;
 mod claims;
+mod confirmation;
 mod coverage;
 mod ddmin;
 mod determinism;

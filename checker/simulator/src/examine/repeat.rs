@@ -18,12 +18,16 @@ use crate::trace::Trace;
 /// one.
 pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace> {
     let input = match &order.which {
-        Which::Plan(plan) | Which::Shrunk(plan) => planned(experiment, plan).ok()?,
+        Which::Plan(plan) | Which::Untold(plan) | Which::Shrunk(plan) => {
+            planned(experiment, plan).ok()?
+        }
         Which::Seed(seed) => seeded(experiment, order.salt, *seed),
         _ if experiment.settings().is_script() => scripted(experiment, order.salt),
-        Which::All { .. } | Which::UntilFound | Which::Thorough | Which::Part { .. } => {
-            seeded(experiment, order.salt, 1)
-        }
+        Which::All { .. }
+        | Which::UntilFound
+        | Which::Thorough
+        | Which::Part { .. }
+        | Which::Confirmation => seeded(experiment, order.salt, 1),
     };
     let watch = Watch {
         trace: true,

@@ -12,16 +12,27 @@ use crate::record::{Run, Verdict};
 use crate::world::Kinds;
 
 impl Inquiry<'_> {
+    /// Returns whether the runs so far do too little, or take too many messages.
+    pub(super) fn falls_short(&self) -> bool {
+        self.missing_witness().is_some()
+            || self.costs.excess(self.experiment.settings()).is_some()
+            || self.lacks_evidence()
+    }
+
+    /// Returns a witness that held in fewer than half of the runs, and in how many it did.
+    fn missing_witness(&self) -> Option<(u64, String)> {
+        let witnesses = &self.experiment.settings().witnesses;
+        let mut counts = self.witnessed.iter().zip(witnesses);
+        let (count, witness) = counts.find(|(count, _)| **count * 2 < self.judged)?;
+        Some((*count, witness.to_string()))
+    }
+
     /// Judges an examination in which no run failed. That means something only if enough happened in the runs.
     pub(super) fn sum_up(&mut self) -> Verdict {
         let settings = self.experiment.settings();
-        let idle = self
-            .witnessed
-            .iter()
-            .zip(&settings.witnesses)
-            .find(|(count, _)| **count * 2 < self.judged);
         // The runs that could not be judged may have been the ones in which more happened.
-        if let Some((count, witness)) = idle.filter(|_| self.unjudged.is_empty()) {
+        if let Some((count, witness)) = self.missing_witness().filter(|_| self.unjudged.is_empty())
+        {
             let activity = self.coverage.activity;
             if activity.calls == 0
                 && !activity.has_read_nodes
@@ -58,7 +69,7 @@ impl Inquiry<'_> {
     /// expected to happen.
     fn is_partial(&self) -> bool {
         let settings = self.experiment.settings();
-        !settings.is_script() && self.effort.seeds < settings.seeds
+        !settings.is_script() && (self.is_confirming || self.effort.seeds < settings.seeds)
     }
 
     fn without_calls(&self) -> Verdict {
@@ -136,10 +147,22 @@ impl Inquiry<'_> {
             return Verdict::Passed;
         };
 
-        if !coverage.lacks_evidence(settings, claims) {
-            let omission = coverage.omission(settings, claims);
-            omission.map_or(Verdict::Passed, Verdict::SuiteFault)
-        } else if coverage.activity.calls == 0 {
+        if self.lacks_evidence() {
+            return self.without_evidence();
+        }
+        let omission = coverage.omission(settings, claims);
+        omission.map_or(Verdict::Passed, Verdict::SuiteFault)
+    }
+
+    /// Returns whether there were runs, but nothing in them that a check could have judged.
+    pub(super) fn lacks_evidence(&self) -> bool {
+        let settings = self.experiment.settings();
+        let lacks = |claims| self.coverage.lacks_evidence(settings, claims);
+        self.coverage.runs > 0 && self.experiment.claims().is_some_and(lacks)
+    }
+
+    pub(super) fn without_evidence(&mut self) -> Verdict {
+        if self.coverage.activity.calls == 0 {
             self.without_calls()
         } else {
             let text = "nothing to judge: no call got a response, in any run\n\

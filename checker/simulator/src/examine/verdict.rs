@@ -105,8 +105,10 @@ fn examine_once<'a>(
     let settings = experiment.settings();
     let seeds = match &order.which {
         Which::All { seeds } => seeds.unwrap_or(settings.seeds),
-        Which::UntilFound | Which::Thorough | Which::Part { .. } => settings.seeds,
-        Which::Seed(_) | Which::Plan(_) | Which::Shrunk(_) => 1,
+        Which::UntilFound | Which::Thorough | Which::Part { .. } | Which::Confirmation => {
+            settings.seeds
+        }
+        Which::Seed(_) | Which::Plan(_) | Which::Untold(_) | Which::Shrunk(_) => 1,
     };
     let expected = schedule::expected_runs(experiment, seeds);
     let mut inquiry = Inquiry::new(experiment, order, expected, progress, journal);
@@ -116,7 +118,7 @@ fn examine_once<'a>(
         assertion: breaking_run.and_then(|run| run.note(experiment)),
         ..Notes::default()
     };
-    if verdict == Verdict::Passed {
+    if verdict == Verdict::Passed && !inquiry.is_confirming {
         notes.cost = inquiry.work.note(experiment);
         notes.search =
             extended::note(&inquiry, &order.which, seeds).filter(|_| !schedule::is_limited());
@@ -147,8 +149,9 @@ impl Inquiry<'_> {
             return self.conclude(ending);
         }
         let ending = match which {
-            Which::Plan(plan) => return self.replay_saved(plan),
+            Which::Plan(plan) | Which::Untold(plan) => return self.replay_saved(plan),
             Which::Shrunk(plan) => return self.replay(plan, true),
+            Which::Confirmation => return self.confirm(),
             Which::Seed(seed) => self.one_seed(*seed),
             Which::Part { number, .. } => {
                 let ending = schedule::part(self, *number);
@@ -185,7 +188,7 @@ impl Inquiry<'_> {
         }
     }
 
-    fn script(&mut self) -> Ending {
+    pub(super) fn script(&mut self) -> Ending {
         let input = scripted(self.experiment, self.salt);
         self.effort.schedules += 1;
         let run = match self.experiment.settings().is_written {

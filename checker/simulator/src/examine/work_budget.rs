@@ -18,7 +18,7 @@ use formats::cost_note::CostNote;
 
 use super::experiment::{Experiment, FaultChoice, Input, Outcome, Watch};
 use crate::basics::random::mix;
-use crate::basics::work;
+use crate::basics::{remote, work};
 use crate::world::{Allowance, Overrun, shorten_outages};
 
 /// The work that a run may do before its outages are shortened.
@@ -114,7 +114,7 @@ impl WorkBudget {
 
     /// Returns the work of the nodes and of the grader so far.
     pub fn cost(&self) -> u64 {
-        self.spent + self.overhead
+        self.spent + self.overhead + remote::cost()
     }
 
     /// Returns whether this is a part of the extended search, and has done its share.

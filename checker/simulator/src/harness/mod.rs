@@ -9,6 +9,7 @@ pub(crate) mod orders;
 mod picture;
 #[cfg(feature = "play")]
 mod probe;
+pub mod remote;
 mod reporter;
 mod rerun;
 
@@ -187,6 +188,7 @@ fn report_with(
         Err(problem) => (Verdict::SuiteFault(problem), Effort::default()).into(),
     };
     memory::limit(usize::MAX);
+    let verdict = crate::basics::remote::fault().map_or(verdict, Verdict::SuiteFault);
     let verdict = match orders::is_untrusted() {
         true => cut::verdict(verdict),
         false => verdict,

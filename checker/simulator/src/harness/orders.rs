@@ -174,9 +174,13 @@ pub(super) fn order(orders: &Orders) -> Result<Order, String> {
         Some(secret) => Salt::secret(&secret),
         None => USUAL_SALT,
     };
-    let which = if let Some(path) = orders.path(PLAN_VARIABLE) {
+    let which = if crate::basics::remote::is_judge() {
+        Which::Confirmation
+    } else if let Some(path) = orders.path(PLAN_VARIABLE) {
         if assertion_mode() == Mode::Shrink {
             Which::Shrunk(plan(&path)?)
+        } else if orders.get(UNSHRUNK_VARIABLE).is_some() {
+            Which::Untold(plan(&path)?)
         } else {
             Which::Plan(plan(&path)?)
         }

@@ -1,5 +1,6 @@
 //! A node's disk: synced writes survive a crash.
 
+mod calls;
 mod file;
 mod packed;
 mod scan;
@@ -16,6 +17,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub use self::calls::DiskCall;
 pub use self::file::File;
 pub use self::packed::PackedValues;
 use self::scan::Scan;
@@ -75,6 +77,10 @@ pub struct Disk {
     mirror: Option<Box<Mirror>>,
     /// Present if a crash may keep only some of the unsynced writes.
     tearing: Option<Box<Tearing>>,
+    /// Present if this is a copy, in the process of a node that a judge has started.
+    calls: Option<Vec<(usize, DiskCall)>>,
+    /// Identifies the contents while such a copy has them, too.
+    version: Option<u64>,
 }
 
 /// What only the disk of a real node has.
@@ -181,6 +187,10 @@ impl Disk {
         let value = writable(key, value);
         work::count_write(key, &value);
         call_sites::note("write");
+        self.list_call(|| DiskCall::Write {
+            key: key.to_owned(),
+            value: value.clone(),
+        });
         self.write_down(|| Write::whole(key, Some(cut::text(&Readable(&value).to_string()))));
         self.remember(key, || Change::Whole(Unsynced::Written(value.clone())));
         self.cached.insert(key.to_owned(), Unsynced::Written(value));
@@ -190,6 +200,9 @@ impl Disk {
     #[track_caller]
     pub fn remove(&mut self, key: &str) {
         call_sites::note("remove");
+        self.list_call(|| DiskCall::Remove {
+            key: key.to_owned(),
+        });
         self.write_down(|| Write::whole(key, None));
         self.remember(key, || Change::Whole(Unsynced::Removed));
         self.cached.insert(key.to_owned(), Unsynced::Removed);
@@ -220,6 +233,10 @@ impl Disk {
         work::count_write(key, &item);
         call_sites::note("append");
         let length = self.length(key);
+        self.list_call(|| DiskCall::Append {
+            key: key.to_owned(),
+            item: item.clone(),
+        });
         self.write_down(|| Write {
             key: key.to_owned(),
             part: Some(ListPart::Entry(length)),
@@ -239,6 +256,10 @@ impl Disk {
             return;
         }
         call_sites::note("truncate");
+        self.list_call(|| DiskCall::Truncate {
+            key: key.to_owned(),
+            length,
+        });
         self.write_down(|| Write {
             key: key.to_owned(),
             part: Some(ListPart::Tail(length)),
@@ -287,6 +308,7 @@ impl Disk {
     #[track_caller]
     pub fn sync(&mut self) {
         call_sites::note("sync");
+        self.list_call(|| DiskCall::Sync);
         self.syncs.push(self.actions);
         if self.crash.is_some() {
             self.crash_at_sync();
@@ -473,6 +495,7 @@ impl Disk {
     /// Counts a write, and records it for the trace: the key, and the new value as JSON, or `None` for a removal.
     fn write_down(&mut self, write: impl FnOnce() -> Write) {
         self.writes += 1;
+        self.version = None;
         self.record_event(|| EventKind::Write(write()));
     }
 
@@ -520,6 +543,7 @@ impl Disk {
     /// Crashes the disk. The cached writes are lost or torn if `losing` is set; otherwise they reached the disk in time.
     /// Returns the lost keys.
     pub(crate) fn crash(&mut self, losing: bool) -> Vec<String> {
+        self.version = None;
         if losing && let Some(lost) = self.tear() {
             return lost;
         }
@@ -564,6 +588,7 @@ impl Disk {
     pub(crate) fn take_crash(&mut self) -> Option<Left> {
         let mut left = self.crash.as_mut()?.left.take()?;
         self.crash = None;
+        self.version = None;
         self.safe = std::mem::take(&mut left.safe);
         self.tearing = left.tearing.take();
         self.cached.clear();
@@ -585,6 +610,7 @@ impl Disk {
 
     /// Returns what a crash would leave, so that a broken assumption can change it.
     pub(crate) fn durable(&mut self) -> &mut BTreeMap<String, Value> {
+        self.version = None;
         &mut self.safe
     }
 

@@ -22,6 +22,7 @@ mod realize;
 mod steps;
 #[cfg(test)]
 mod tests;
+mod walk;
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::rc::Rc;
@@ -30,6 +31,7 @@ use self::effects::{Effect, Effects};
 use self::progress::{Progress, ignore, settle};
 use self::realize::realize;
 use self::steps::{Step, crashes_within, is_loopback, steps, take};
+pub(crate) use self::walk::walk;
 use super::experiment::{Explorable, Failure, Input, Watch, classify};
 use super::inquiry::{Ending, Found, Inquiry, Stop};
 use crate::NodeId;
@@ -85,14 +87,7 @@ pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
         scope.states = scope.states.saturating_mul(ROOM);
     }
     for number in 1..=scope.workloads {
-        let mut input = inquiry.smallest(number);
-        if let Some(size) = scope.operations {
-            let seed = inquiry.salt.seed(200 + number);
-            input.operations = inquiry.experiment.draw(size, seed);
-        }
-        for operation in &mut input.operations {
-            operation.at = crate::Time::ZERO;
-        }
+        let input = workload(inquiry, &scope, number);
         let before = inquiry.effort.explored;
         let mut explorer = Explorer::new(explorable, scope, &input, inquiry);
         let mut outcome = explorer.run();
@@ -136,6 +131,19 @@ pub(crate) fn explore(inquiry: &mut Inquiry<'_>) -> Ending {
         }
     }
     Ok(())
+}
+
+/// Returns the input whose orders are explored. All of its clients start at once.
+fn workload(inquiry: &Inquiry<'_>, scope: &Scope, number: u64) -> Input {
+    let mut input = inquiry.smallest(number);
+    if let Some(size) = scope.operations {
+        let seed = inquiry.salt.seed(200 + number);
+        input.operations = inquiry.experiment.draw(size, seed);
+    }
+    for operation in &mut input.operations {
+        operation.at = crate::Time::ZERO;
+    }
+    input
 }
 
 /// What the check of a run inspects.

@@ -113,6 +113,9 @@ pub(super) fn search(inquiry: &mut Inquiry<'_>, run_kind: &'static RunKind) -> E
     // Only what a long run alone shows gets detours there, such as a checkpoint. Most designs have nothing of the kind.
     let (known, first) = (seen.singles.all.len(), inquiry.effort.detours + 1);
     for number in first..=first + runs / 8 {
+        if inquiry.is_over_budget() {
+            break;
+        }
         let trial = run_kind.trial(number);
         let [choices] = trial.seeds(inquiry.salt);
         let random = &mut Random::from_seed(choices);

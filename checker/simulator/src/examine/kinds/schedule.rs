@@ -13,9 +13,10 @@ use super::KINDS;
 use super::kind::{Generator, Kind, Trial};
 use super::seeds::{SIMPLER_WORK, kind_of, random_run, try_any_seed, try_seed};
 use super::systematic::{Ground, Schedules, grounds};
+use crate::basics::random::Random;
 use crate::examine::experiment::Experiment;
-use crate::examine::explore::explore;
-use crate::examine::extended::PART_WORK;
+use crate::examine::explore::{explore, walk};
+use crate::examine::extended::{self, PART_WORK};
 use crate::examine::inquiry::{Ending, Found, Inquiry, Stop, without_story};
 
 /// How many of ten systematic runs may have a single fault. In a run with many retries, late faults
@@ -24,6 +25,17 @@ const SINGLES: u64 = 6;
 
 /// The work with which a kind of the extended search is measured.
 const WORK_PER_SEED: u64 = 1_000;
+
+/// The budget of a confirmation's first runs and of its exploration, and that of each other kind.
+const SAMPLE_WORK: u64 = 20_000;
+const SAMPLE_WORK_PER_KIND: u64 = 3_000;
+/// Nodes could waste that budget on a few runs, so it makes one in this many first runs anyway,
+/// within these bounds. A scenario with few runs usually has long ones.
+const SAMPLED_SHARE: u64 = 20;
+const FEWEST_SAMPLED: u64 = 6;
+const MOST_REQUIRED: u64 = 24;
+/// The number of the seed that shuffles a confirmation's seeds.
+const SAMPLE_ORDER_SEED: u64 = 302;
 
 thread_local! {
     static ONLY: RefCell<Option<String>> = const { RefCell::new(None) };
@@ -48,7 +60,7 @@ pub(crate) fn expected_runs(experiment: &dyn Experiment, seeds: u64) -> u64 {
 /// Searches with the scenario's systematic runs, this many seeds, and its exploration.
 pub(crate) fn first_runs(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
     let grounds = grounds(inquiry)?;
-    match in_turns(inquiry, &grounds, seeds) {
+    match in_turns(inquiry, &grounds, seeds, &|seed| seed) {
         Ok(()) => explore(inquiry),
         Err(Stop::Failed(found)) if found.is_charted => Err(Stop::Failed(found)),
         Err(Stop::Failed(found))
@@ -62,17 +74,25 @@ pub(crate) fn first_runs(inquiry: &mut Inquiry<'_>, seeds: u64) -> Ending {
 }
 
 /// Lets single faults, long faults, pairs of faults and random runs take turns. Each finds bugs
-/// that the others would take long to find.
-fn in_turns(inquiry: &mut Inquiry<'_>, grounds: &[Ground], seeds: u64) -> Ending {
+/// that the others would take long to find. `nth_seed` gives the order of the seeds, from 1.
+fn in_turns(
+    inquiry: &mut Inquiry<'_>,
+    grounds: &[Ground],
+    seeds: u64,
+    nth_seed: &dyn Fn(u64) -> u64,
+) -> Ending {
     let settings = inquiry.experiment.settings();
     let mut schedules = Schedules::earliest_first(grounds, &settings.faults).spread();
     let turns = settings.schedules.saturating_sub(schedules.tried);
     let (mut turn, mut seed) = (0, 0);
     while turn < turns || seed < seeds {
+        if has_sampled_enough(inquiry) {
+            return Ok(());
+        }
         if seed < seeds && seed * turns <= turn * seeds {
             seed += 1;
             if !inquiry.work.skips_run() {
-                random_run(inquiry, seed, seeds)?;
+                random_run(inquiry, nth_seed(seed), seeds)?;
             }
             continue;
         }
@@ -89,8 +109,57 @@ fn in_turns(inquiry: &mut Inquiry<'_>, grounds: &[Ground], seeds: u64) -> Ending
         turn += 1;
     }
     // Even a small budget must have its long faults.
-    while schedules.silence(inquiry).transpose()?.is_some() {}
+    while !has_sampled_enough(inquiry) && schedules.silence(inquiry).transpose()?.is_some() {}
     Ok(())
+}
+
+/// Makes the runs of a confirmation: first runs in a random order, paths of its exploration, and then
+/// some runs of each kind.
+pub(crate) fn sample(inquiry: &mut Inquiry<'_>) -> Ending {
+    let experiment = inquiry.experiment;
+    let seeds = experiment.settings().seeds;
+    let mut order = Vec::from_iter(1..=seeds);
+    Random::from_seed(inquiry.salt.seed(SAMPLE_ORDER_SEED)).shuffle(&mut order);
+
+    let grounds = grounds(inquiry)?;
+    inquiry.work.cost_limit = Some(inquiry.work.cost() + SAMPLE_WORK);
+    in_turns(inquiry, &grounds, seeds, &|nth| order[nth as usize - 1])?;
+
+    inquiry.work.cost_limit = Some(inquiry.work.cost() + SAMPLE_WORK);
+    walk(inquiry)?;
+
+    let is_extended = extended::parts(inquiry, seeds) > 0;
+    for kind in applicable(experiment) {
+        inquiry.work.cost_limit = Some(inquiry.work.cost() + SAMPLE_WORK_PER_KIND);
+        match kind.generator {
+            Generator::Systematic | Generator::Random => {}
+            Generator::EvenSeeds(_) => {
+                let takes = |seed: &&u64| std::ptr::eq(kind_of(experiment, **seed).0, kind);
+                if let Some(seed) = order.iter().rev().find(takes) {
+                    try_seed(inquiry, *seed, seeds)?;
+                }
+            }
+            _ if is_extended && is_in_extended_search(experiment, kind) => {
+                extended_runs_of(inquiry, kind, SAMPLE_WORK_PER_KIND)?;
+            }
+            _ if (kind.last_runs)(experiment, seeds) > 0 => make_trial(inquiry, kind.trial(1))?,
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// A few runs cannot show that nodes are idle or wasteful on average. While it seems so, a
+/// confirmation goes on beyond its budget, up to all first runs.
+fn has_sampled_enough(inquiry: &Inquiry<'_>) -> bool {
+    if !inquiry.is_over_budget() {
+        return false;
+    }
+
+    let (settings, effort) = (inquiry.experiment.settings(), inquiry.effort);
+    let share = (settings.seeds + settings.schedules) / SAMPLED_SHARE;
+    let required = share.clamp(FEWEST_SAMPLED, MOST_REQUIRED);
+    effort.seeds + effort.schedules >= required && !inquiry.falls_short()
 }
 
 /// Looks for a simpler failure than `found`. Such a run is already small, while a random run may
@@ -156,10 +225,14 @@ pub(crate) fn part(inquiry: &mut Inquiry<'_>, number: u64) -> Ending {
         .try_for_each(|kind| extended_runs_of(inquiry, kind, kind.work_in_each_part))
 }
 
+fn is_in_extended_search(experiment: &dyn Experiment, kind: &Kind) -> bool {
+    let takes_part = kind.work_in_each_part > 0 || !(kind.places)(experiment).is_empty();
+    experiment.is_standard() && takes_part
+}
+
 /// Makes runs of one kind until they have done this much work.
 fn extended_runs_of(inquiry: &mut Inquiry<'_>, kind: &'static Kind, work: u64) -> Ending {
-    let takes_part = kind.work_in_each_part > 0 || !(kind.places)(inquiry.experiment).is_empty();
-    if !inquiry.experiment.is_standard() || !takes_part {
+    if !is_in_extended_search(inquiry.experiment, kind) {
         return Ok(());
     }
 

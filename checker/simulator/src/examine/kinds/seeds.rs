@@ -9,7 +9,8 @@ use crate::faults::Pattern;
 use crate::record::Run;
 use crate::world::Allowance;
 
-/// How many of the first runs are repeated, to check that they are deterministic.
+/// How many of the first runs are repeated, to check that they are deterministic. A confirmation
+/// repeats one in this many.
 const REPEATED: u64 = 8;
 
 /// A run with more work than this takes very long.
@@ -69,7 +70,12 @@ pub(crate) fn try_seed(inquiry: &mut Inquiry<'_>, seed: u64, of: u64) -> Ending 
     let input = seeded(inquiry.experiment, inquiry.salt, seed);
     inquiry.effort.seeds += 1;
     let run = Run::Seed { seed, of };
-    if seed <= REPEATED {
+    let is_repeated = if inquiry.is_confirming {
+        inquiry.effort.seeds % REPEATED == 1
+    } else {
+        seed <= REPEATED
+    };
+    if is_repeated {
         inquiry.try_twice(run, input)
     } else {
         inquiry.try_once(run, input)

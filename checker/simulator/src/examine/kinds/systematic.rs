@@ -18,6 +18,8 @@ use crate::world::Eventful;
 
 /// The number of workloads on which faults are placed.
 const WORKLOADS: u64 = 8;
+/// How many of them a confirmation takes.
+const CONFIRMED_WORKLOADS: usize = 3;
 
 /// The maximum number of very long faults to try.
 const SILENCES: usize = 40;
@@ -57,7 +59,12 @@ impl Ground {
 /// Tries the smallest workloads without faults, and returns where faults can hit them.
 pub(super) fn grounds(inquiry: &mut Inquiry<'_>) -> Result<Vec<Ground>, Stop> {
     let mut grounds = Vec::new();
-    for (input, number) in workloads(inquiry).into_iter().zip(1..) {
+    let mut workloads = workloads(inquiry);
+    if inquiry.is_confirming {
+        // Each costs three runs. The last ones are the largest.
+        workloads.drain(..workloads.len().saturating_sub(CONFIRMED_WORKLOADS));
+    }
+    for (input, number) in workloads.into_iter().zip(1..) {
         inquiry.effort.schedules += 1;
         let run = Run::Schedule { schedule: number };
         inquiry.try_twice(run, input.clone())?;

@@ -221,6 +221,7 @@ impl Shrinker<'_, '_> {
         self.left == 0
             || self.inquiry.effort.events > self.last_event
             || self.inquiry.work.spent_on_data() > self.data_limit
+            || self.inquiry.is_over_budget()
             || is_unwanted()
     }
 

@@ -16,7 +16,7 @@ const N0: NodeId = NodeId::new(0);
 const N1: NodeId = NodeId::new(1);
 const N2: NodeId = NodeId::new(2);
 
-fn registers(bug: Bug, workload: fn(&mut Workload<Request>)) -> Scenario<Register> {
+pub(super) fn registers(bug: Bug, workload: fn(&mut Workload<Request>)) -> Scenario<Register> {
     scenario(Register::with(bug))
         .promise("the nodes are together one register")
         .workload(workload)
@@ -24,7 +24,7 @@ fn registers(bug: Bug, workload: fn(&mut Workload<Request>)) -> Scenario<Registe
 }
 
 /// Somebody writes while somebody else reads twice.
-fn a_write_and_two_reads(w: &mut Workload<Request>) {
+pub(super) fn a_write_and_two_reads(w: &mut Workload<Request>) {
     w.ask(0, N0, Request::Write(1));
     w.ask(1, N1, Request::Read);
     w.ask(1, N2, Request::Read);
@@ -35,7 +35,7 @@ fn a_write_and_a_read(w: &mut Workload<Request>) {
     w.ask(1, N1, Request::Read);
 }
 
-fn linearizable(sim: &mut Simulation<Register>) {
+pub(super) fn linearizable(sim: &mut Simulation<Register>) {
     let verdict = sim
         .history()
         .translate(

@@ -6,6 +6,7 @@ mod assertions;
 mod budgets;
 mod charts;
 mod combined;
+mod confirmation;
 mod connections;
 mod deadlines;
 mod dense;

@@ -4,7 +4,7 @@
 use std::fmt::Write;
 use std::ops::Range;
 
-use super::Disk;
+use super::{Disk, DiskCall};
 
 const SECTOR: usize = File::SECTOR;
 
@@ -97,6 +97,11 @@ impl File<'_> {
         let Some(end) = offset.checked_add(bytes.len()) else {
             panic!("the offset {offset} is too large for a file");
         };
+        let calls = self.take_calls_with(|name| DiskCall::WriteFile {
+            name,
+            offset,
+            bytes: bytes.to_vec(),
+        });
 
         for (start, part) in sectors(offset..end) {
             let mut sector = self.sector(start);
@@ -108,6 +113,7 @@ impl File<'_> {
         if !bytes.is_empty() && end > self.len() {
             self.disk.write(&self.length_key(), &end);
         }
+        self.disk.calls = calls;
     }
 
     /// Keeps the first `length` bytes, and removes the rest.
@@ -118,10 +124,13 @@ impl File<'_> {
             return;
         }
 
+        let calls = self.take_calls_with(|name| DiskCall::TruncateFile { name, length });
+
         self.disk.write(&self.length_key(), &length);
         for (start, _) in sectors(length..before) {
             self.trim(start);
         }
+        self.disk.calls = calls;
     }
 
     /// Makes all writes to the disk durable, as [`Disk::sync`] does.
@@ -177,6 +186,21 @@ impl File<'_> {
                 written,
             });
         }
+    }
+
+    /// Returns its disk and its name.
+    #[doc(hidden)]
+    pub fn parts(&mut self) -> (&mut Disk, &str) {
+        (self.disk, self.name)
+    }
+
+    /// Lists a call, and takes the list away, because the writes of its sectors do not belong there.
+    fn take_calls_with(
+        &mut self,
+        call: impl FnOnce(String) -> DiskCall,
+    ) -> Option<Vec<(usize, DiskCall)>> {
+        self.disk.list_call(|| call(self.name.to_owned()));
+        self.disk.calls.take()
     }
 
     fn sector_key(&self, start: usize) -> String {
