@@ -38,7 +38,6 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::{self, Debug};
-use std::ops::{Deref, DerefMut};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -123,40 +122,9 @@ pub trait Service: Sized + Debug + 'static {
     fn on_timer(&mut self, ctx: &mut ServiceContext<Self>, timer: Self::Timer);
 }
 
-/// What a gateway uses to reach its clock, the backend and its clients. It has every function of a [`Context`], such as
-/// `now`, `send`, `reply`, `random` and `note`.
-pub struct ServiceContext<'a, 'b, S: Service>(&'a mut Context<'b, Machine<S>>);
-
-impl<S: Service> ServiceContext<'_, '_, S> {
-    /// Calls [`Service::on_timer`] with `timer` once, after this time. Setting a timer that equals a running one restarts it.
-    pub fn set_timer(&mut self, after: Duration, timer: S::Timer) {
-        self.0.set_timer(after, MachineTimer::Gateway(timer));
-    }
-
-    /// Cancels the running timer that equals `timer`, if there is one.
-    pub fn cancel_timer(&mut self, timer: S::Timer) {
-        self.0.cancel_timer(MachineTimer::Gateway(timer));
-    }
-
-    // `DerefMut` also provides the next three, but then their arguments could not use `ctx`, as in `ctx.now()`.
-
-    /// Sends `message` to a node.
-    #[track_caller]
-    pub fn send(&mut self, to: NodeId, message: Message) {
-        self.0.send(to, message);
-    }
-
-    /// Answers a call. Only the first answer counts.
-    #[track_caller]
-    pub fn reply(&mut self, call: Call, response: Response) {
-        self.0.reply(call, response);
-    }
-
-    /// Adds a note to the diagram of the run.
-    pub fn note(&mut self, text: impl Into<String>) {
-        self.0.note(text);
-    }
-}
+/// What a gateway uses to reach its clock, the backend and its clients. It is a [`Context`], with `now`, `send`, `reply`,
+/// `set_timer`, `random` and `note`.
+pub type ServiceContext<'a, 'b, S> = Context<'b, GatewayNode<S>>;
 
 // The rest of this file is the backend, and the code that connects both nodes to the simulator.
 
@@ -226,7 +194,7 @@ impl Debug for Backend {
 #[derive(Debug)]
 pub enum Machine<S> {
     /// Node 0.
-    Gateway(S),
+    Gateway(GatewayNode<S>),
     /// Node 1.
     Backend(Backend),
 }
@@ -235,7 +203,7 @@ impl<S: Service> Machine<S> {
     /// Creates the node with this id.
     pub fn new(id: NodeId) -> Machine<S> {
         if id == GATEWAY {
-            return Machine::Gateway(S::new());
+            return Machine::Gateway(GatewayNode(S::new()));
         }
         Machine::Backend(Backend {
             job_time: 10,
@@ -254,14 +222,16 @@ impl<S: Service> Node for Machine<S> {
 
     fn on_start(&mut self, ctx: &mut Context<Self>) {
         if let Machine::Gateway(gateway) = self {
-            gateway.on_start(&mut ServiceContext(ctx));
+            ctx.delegate(MachineTimer::Gateway, |ctx| gateway.on_start(ctx));
         }
     }
 
     fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
         match (self, request) {
-            (Machine::Gateway(gateway), Request::Order(order)) => {
-                gateway.on_order(&mut ServiceContext(ctx), call, order);
+            (Machine::Gateway(gateway), request) => {
+                ctx.delegate(MachineTimer::Gateway, |ctx| {
+                    gateway.on_request(ctx, call, request)
+                });
             }
             (Machine::Backend(backend), Request::JobTime(millis)) => {
                 backend.job_time = millis;
@@ -271,10 +241,12 @@ impl<S: Service> Node for Machine<S> {
         }
     }
 
-    fn on_message(&mut self, ctx: &mut Context<Self>, _: NodeId, message: Message) {
+    fn on_message(&mut self, ctx: &mut Context<Self>, from: NodeId, message: Message) {
         match (self, message) {
-            (Machine::Gateway(gateway), Message::Did(job, receipt)) => {
-                gateway.on_receipt(&mut ServiceContext(ctx), job, receipt);
+            (Machine::Gateway(gateway), message) => {
+                ctx.delegate(MachineTimer::Gateway, |ctx| {
+                    gateway.on_message(ctx, from, message)
+                });
             }
             (Machine::Backend(backend), Message::Do(job)) => backend.accept(ctx, job),
             _ => {}
@@ -284,7 +256,7 @@ impl<S: Service> Node for Machine<S> {
     fn on_timer(&mut self, ctx: &mut Context<Self>, timer: Self::Timer) {
         match (self, timer) {
             (Machine::Gateway(gateway), MachineTimer::Gateway(timer)) => {
-                gateway.on_timer(&mut ServiceContext(ctx), timer);
+                ctx.delegate(MachineTimer::Gateway, |ctx| gateway.on_timer(ctx, timer));
             }
             (Machine::Backend(backend), MachineTimer::JobEnds) => backend.finish(ctx),
             _ => {}
@@ -310,16 +282,38 @@ impl<T: Debug> Debug for MachineTimer<T> {
     }
 }
 
-impl<'b, S: Service> Deref for ServiceContext<'_, 'b, S> {
-    type Target = Context<'b, Machine<S>>;
+/// Your gateway, as a node with its own timers.
+pub struct GatewayNode<S>(S);
 
-    fn deref(&self) -> &Self::Target {
-        self.0
+impl<S: Debug> Debug for GatewayNode<S> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
     }
 }
 
-impl<S: Service> DerefMut for ServiceContext<'_, '_, S> {
-    fn deref_mut(&mut self) -> &mut Self::Target {
-        self.0
+impl<S: Service> Node for GatewayNode<S> {
+    type Message = Message;
+    type Timer = S::Timer;
+    type Request = Request;
+    type Response = Response;
+
+    fn on_start(&mut self, ctx: &mut Context<Self>) {
+        self.0.on_start(ctx);
+    }
+
+    fn on_request(&mut self, ctx: &mut Context<Self>, call: Call, request: Request) {
+        if let Request::Order(order) = request {
+            self.0.on_order(ctx, call, order);
+        }
+    }
+
+    fn on_message(&mut self, ctx: &mut Context<Self>, _: NodeId, message: Message) {
+        if let Message::Did(job, receipt) = message {
+            self.0.on_receipt(ctx, job, receipt);
+        }
+    }
+
+    fn on_timer(&mut self, ctx: &mut Context<Self>, timer: S::Timer) {
+        self.0.on_timer(ctx, timer);
     }
 }

@@ -28,6 +28,7 @@ use std::fmt::{self, Debug};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 use serde::{Deserialize, Serialize};
+use simulator::remote::FileWrapper;
 use simulator::{Call, Context, Disk, Node, NodeId};
 
 /// The bytes of one record.
@@ -65,11 +66,7 @@ impl<'a> File<'a> {
 
     /// Opens the file on a disk. Your own tests can use `simulator::Disk::new()`.
     pub fn open(disk: &'a mut Disk) -> Self {
-        File {
-            inner: disk.file("log"),
-            syncs: 0,
-            fatal_sync: None,
-        }
+        File::wrap(disk.file("log"))
     }
 
     /// Returns the number of bytes.
@@ -231,3 +228,22 @@ static CRC_TABLE: [u32; 256] = {
     }
     table
 };
+
+// With this, a class can run your log in a process of its own.
+impl<'a> FileWrapper<'a> for File<'a> {
+    fn wrap(inner: simulator::File<'a>) -> Self {
+        File {
+            inner,
+            syncs: 0,
+            fatal_sync: None,
+        }
+    }
+
+    fn inner(&mut self) -> &mut simulator::File<'a> {
+        &mut self.inner
+    }
+
+    fn sync(&mut self) {
+        File::sync(self);
+    }
+}

@@ -58,7 +58,8 @@ pub enum Response {
 }
 
 /// The text, as a list of lines.
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(from = "Vec<String>", into = "Vec<String>")]
 pub struct Text(Rc<[String]>);
 
 impl Text {
@@ -128,5 +129,17 @@ impl fmt::Debug for Worker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let lines: u64 = self.counted.iter().map(|lines| lines.count()).sum();
         write!(f, "Worker, {lines} lines counted")
+    }
+}
+
+impl From<Vec<String>> for Text {
+    fn from(lines: Vec<String>) -> Text {
+        Text::new(lines)
+    }
+}
+
+impl From<Text> for Vec<String> {
+    fn from(text: Text) -> Vec<String> {
+        text.0.to_vec()
     }
 }
