@@ -19,6 +19,7 @@ fn main() -> io::Result<()> {
         "../src",
         "../course/src",
         "../runner/src",
+        "../sandbox/src",
         "../story/src",
     ] {
         println!("cargo::rerun-if-changed={folder}");

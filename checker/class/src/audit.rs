@@ -2,11 +2,12 @@
 
 use super::judge::Grader;
 use super::line::{Finding, Line};
-use super::seal::{Secret, digest};
+use super::seal::Secret;
 use super::submission::{Choice, Finder, Submission, TOO_LATE, Taken};
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::grading::fresh_secret;
+use sandbox::text::digest;
 
 /// The result of an audit.
 pub struct Audit {

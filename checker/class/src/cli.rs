@@ -24,7 +24,7 @@ pub enum Command {
 /// `confined`.
 #[derive(Clone, Debug, PartialEq, Eq, Args)]
 pub struct ConfinedArgs {
-    /// A [`crate::confine::Confinement`], as JSON
+    /// A [`sandbox::confine::Confinement`], as JSON
     #[arg(long)]
     pub confinement: String,
     /// A file to which the program can append lines

@@ -9,12 +9,12 @@ use std::collections::BTreeMap;
 use formats::cost_note::CostNote;
 use serde::{Deserialize, Serialize};
 
-pub use crate::confine::Level;
 use crate::identity::Identity;
 use crate::sender::{Sender, sender_of};
 pub use crate::starting_point::StartingPoint;
 use crate::time::Moment;
 use runner::grading::outcome::Kind;
+pub use sandbox::confine::Level;
 
 /// The format of [`Line`]. It increases when something is renamed, removed or gets another meaning, but not when a
 /// field is added.
@@ -223,16 +223,6 @@ pub struct Scenario {
 /// Whether a scenario with this outcome could not be judged.
 pub(crate) fn lacks_verdict(outcome: &str) -> bool {
     [Kind::NoVerdict.id(), Kind::CourseFault.id()].contains(&outcome)
-}
-
-/// Cuts a text that a submission can make as long as it likes to about `limit` bytes.
-pub(crate) fn cut(mut text: String, limit: usize) -> String {
-    if text.len() > limit {
-        let end = (0..=limit).rfind(|place| text.is_char_boundary(*place));
-        text.truncate(end.unwrap_or(0));
-        text.push_str("\n… and more\n");
-    }
-    text
 }
 
 impl Basis {

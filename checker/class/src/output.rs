@@ -5,9 +5,9 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use crate::seal::digest;
 use course::error::{Error, Result};
 use runner::files;
+use sandbox::text::digest;
 
 /// Writes these files into a folder, and removes all others with this ending, which belong to no student.
 pub fn mirror(folder: &Path, ending: &str, texts: &BTreeMap<String, String>) -> Result<()> {

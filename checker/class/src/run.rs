@@ -296,7 +296,7 @@ impl<'c> Run<'_, 'c> {
     }
 
     fn cache_file(&self, student: &str, exercise: &str) -> PathBuf {
-        let key = super::seal::digest(format!("{exercise}\0{student}").as_bytes());
+        let key = sandbox::text::digest(format!("{exercise}\0{student}").as_bytes());
         let folder = self
             .grader
             .course

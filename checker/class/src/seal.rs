@@ -6,7 +6,8 @@
 use std::path::Path;
 
 use hmac::{Hmac, KeyInit, Mac};
-use sha2::{Digest, Sha256};
+use sandbox::text::hex;
+use sha2::Sha256;
 
 use super::line::Line;
 use course::diagnostics::source::{Source, TEXT_LIMIT};
@@ -52,6 +53,12 @@ impl Secret {
         self.code("seeds", &[exercise.as_bytes(), student.as_bytes()])
     }
 
+    /// The word from which the seeds of a confirmation are derived. It depends on the hash of the
+    /// work, so patching the runs of one report gains nothing.
+    pub fn confirmation_seeds(&self, exercise: &str, work: &str) -> String {
+        self.code("confirmation", &[exercise.as_bytes(), work.as_bytes()])
+    }
+
     /// The seal of a line. The seal that the line already has does not matter.
     pub fn seal(&self, line: &Line) -> String {
         let open = Line {
@@ -88,19 +95,11 @@ impl Secret {
     }
 }
 
-/// The SHA-256 hash, in hexadecimal.
-pub fn digest(bytes: &[u8]) -> String {
-    hex(&Sha256::digest(bytes))
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
 #[cfg(test)]
 pub(super) mod tests {
     use super::super::line::tests::line;
     use super::*;
+    use sandbox::text::digest;
 
     /// A secret.
     pub fn secret(text: &str) -> Secret {

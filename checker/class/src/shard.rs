@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use super::seal::digest;
 use crate::decisions::{Decisions, RowCells};
 use crate::grades_file::results_folder;
 use crate::line::Line;
@@ -14,6 +13,7 @@ use crate::runs::Runs;
 use crate::{private, stored};
 use checker::cli::{GradeArgs, Shard};
 use course::error::{Error, Result};
+use sandbox::text::digest;
 
 /// The file that a shard writes when it has graded or held all its work.
 const FINISHED: &str = "shard.json";

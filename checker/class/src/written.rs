@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::ledger::unwritable;
-use crate::seal::digest;
 use crate::stored;
 use course::error::Result;
+use sandbox::text::digest;
 
 const FILE: &str = "written.json";
 

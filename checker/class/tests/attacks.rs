@@ -18,6 +18,7 @@ use std::path::{Path, PathBuf};
 use std::process::Output;
 use std::sync::{LazyLock, Mutex, MutexGuard};
 
+use class::judge::IN_CONFIRMATION;
 use class::similar;
 use list::{ATTACKS, Attack, Danger};
 use runner::stub::without_api_path;
@@ -78,6 +79,15 @@ fn attacks_achieve_what_the_table_says() {
             let text: String = text.chars().take(1500).collect();
             wrong.push_str(&format!("{}: {gained}, {status}\n  {text}\n", attack.slug));
         }
+    }
+    // Otherwise, these could have stopped working, and would test nothing.
+    for forger in [
+        "hole-writes-the-record",
+        "hole-shares-memory",
+        "shared-static",
+    ] {
+        let first_line = IN_CONFIRMATION.lines().next().unwrap();
+        assert!(found[0][forger].text.contains(first_line), "{forger}");
     }
     let rows: Vec<String> = ATTACKS
         .iter()

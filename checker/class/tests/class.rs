@@ -155,7 +155,7 @@ impl Class {
                 format!(
                     "{stub}fn unsafe_() {{ unsafe {{ std::hint::unreachable_unchecked() }} }}\n"
                 ),
-                Expected::DoesNotCompile,
+                Expected::Nothing,
             ),
         };
         self.file(name, &code, expected);

@@ -10,7 +10,7 @@ use std::process::{Command, Output};
 use std::thread;
 
 use assert_cmd::cargo::cargo_bin;
-use class::confine::{Attempt, Confinement, Level, Limits, Purpose, runtime};
+use sandbox::confine::{Attempt, Confinement, Level, Limits, Purpose, runtime};
 use tempfile::TempDir;
 use testkit::root;
 
@@ -194,7 +194,7 @@ fn could(kernel: Kernel, level: Level, purpose: Purpose) -> Vec<Attempt> {
         level,
         purpose,
         read: [runtime(), vec![readable]].concat(),
-        execute: class::confine::starters(program),
+        execute: sandbox::confine::starters(program),
         write: Vec::new(),
         limits: Limits {
             processor: 20,

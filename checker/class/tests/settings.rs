@@ -6,10 +6,10 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-use class::toolchain::Toolchain;
 use runner::cargo::tool;
 use runner::rustc::BuildTarget;
 use runner::scratch::Workspace;
+use sandbox::toolchain::Toolchain;
 use testkit::Course;
 use walkdir::{DirEntry, WalkDir};
 
@@ -35,6 +35,11 @@ fn course(settings: &str) -> Course {
             dependency,
         )
         .replace(CODE, "todo!(\"multiply by 2\")", "number.wrapping_mul(2)")
+        .replace(
+            "course.toml",
+            "[grading]",
+            "[grading]\nunconfirmed = [\"doubling\"]",
+        )
         .write(".cargo/config.toml", settings);
     course
 }

@@ -55,6 +55,8 @@ pub struct Grading {
     pub patience: Duration,
     /// How many bytes a suite can have allocated at once.
     pub memory: u64,
+    /// The exercises that a class is graded on although their passes cannot be confirmed.
+    pub unconfirmed: Vec<String>,
 }
 
 /// A chapter: a group of exercises.

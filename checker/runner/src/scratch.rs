@@ -191,6 +191,24 @@ impl Workspace {
         write_if_changed(&path, manifest.to_string().as_bytes())
     }
 
+    /// Lets a package that has been written depend on the library `name` in `folder`.
+    ///
+    /// # Errors
+    /// Like [`Workspace::write`].
+    pub fn add_dependency(
+        &self,
+        course: &Course,
+        package: &str,
+        name: &str,
+        folder: &Path,
+    ) -> Result<()> {
+        let path = self.root.join("packages").join(package).join("Cargo.toml");
+        let mut manifest = document(&path, course)?;
+        let folder = self.link(course, folder).unwrap_or(folder.to_owned());
+        manifest["dependencies"][name]["path"] = value(&*folder.to_string_lossy());
+        write_if_changed(&path, manifest.to_string().as_bytes())
+    }
+
     fn write_root(&self, course: &Course, manifest: &DocumentMut) -> Result<()> {
         write_if_changed(
             &self.root.join("Cargo.toml"),

@@ -269,7 +269,7 @@ pub struct VerifyArgs {
     /// Run only one part of the checks
     #[arg(long, value_name = "PART", conflicts_with_all = ["mutants", "secrets"])]
     pub only: Option<VerifyPart>,
-    /// Fail, instead of warning, if a file that `record` writes is out of date, if a node may ignore a kind of request, if a directive is empty or ambiguous, or if a page or starter file shows code of a solution
+    /// Fail, instead of warning, if a file that `record` writes is out of date, if a node may ignore a kind of request, if a directive is empty or ambiguous, or if a page or starter file shows code of a solution; also check each story against its trace
     #[arg(long, conflicts_with_all = ["mutants", "secrets"])]
     pub strict: bool,
 }
@@ -283,4 +283,6 @@ pub enum VerifyPart {
     Verdicts,
     /// Failures shrink, are reproducible, and match their hints, hunts and recordings
     Stories,
+    /// The solution passes with a process for each node, as `grade` requires
+    Confirmation,
 }

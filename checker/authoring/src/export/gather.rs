@@ -8,8 +8,9 @@ use course::diagnostics::problem::{Code, Problem};
 use course::paths::name_in;
 
 /// The packages that learners need. Their manifests and sources are exported. `class` has `submit`.
-pub const PACKAGES: [&str; 13] = [
+pub const PACKAGES: [&str; 15] = [
     "checker",
+    "checker/boundary",
     "checker/class",
     "checker/consistency",
     "checker/course",
@@ -20,6 +21,7 @@ pub const PACKAGES: [&str; 13] = [
     "checker/profiles",
     "checker/runner",
     "checker/runtime",
+    "checker/sandbox",
     "checker/simulator",
     "checker/story",
 ];

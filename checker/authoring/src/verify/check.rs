@@ -35,6 +35,8 @@ pub enum Found {
     /// A generated file is not what this version writes, with the details. This is only a warning, because an upgrade
     /// causes it in exercises that nobody has touched, and no verdict depends on these files.
     Outdated(Vec<String>),
+    /// It limits what the exercise can be used for, with the details.
+    Warns(Vec<String>),
 }
 
 /// A check that passed.
@@ -92,7 +94,7 @@ impl Line {
     /// Why it failed.
     pub fn reasons(&self) -> &[String] {
         match &self.found {
-            Found::Holds(_) | Found::Outdated(_) => &[],
+            Found::Holds(_) | Found::Outdated(_) | Found::Warns(_) => &[],
             Found::Fails(reasons) => reasons,
         }
     }
@@ -142,7 +144,7 @@ pub fn print_line(line: &Line, out: &mut dyn Write) -> Result<()> {
                 print_reason(reason, out)?;
             }
         }
-        Found::Outdated(reasons) => {
+        Found::Outdated(reasons) | Found::Warns(reasons) => {
             writeln!(out, "  {} {}: warning", "!".yellow(), line.name)?;
             for reason in reasons {
                 // The summary tells the author to fix everything that has this mark.

@@ -5,6 +5,7 @@
 
 mod book;
 pub mod check;
+mod confirmation;
 mod counterexamples;
 mod files;
 mod hints;
@@ -77,6 +78,9 @@ pub fn verify(
     if options.includes(VerifyPart::Verdicts) {
         warnings.extend(check_silence(course, &built, options.strict, &mut checks)?);
     }
+    if options.includes(VerifyPart::Confirmation) {
+        confirmation::check_all(course, &mut checks)?;
+    }
     if options.includes(VerifyPart::Files) {
         let edition = export::gathered(course, &Withheld::default(), &[]);
         if let Ok(files) = &edition {
@@ -95,7 +99,8 @@ pub fn verify(
     }
     let lines = checks.iter().flat_map(|found| &found.lines);
     let has_failed = lines.chain(&quizzes).chain(&book).any(Line::failed);
-    if !has_failed && options.only != Some(VerifyPart::Verdicts) {
+    if !has_failed && (options.includes(VerifyPart::Files) || options.includes(VerifyPart::Stories))
+    {
         let programs: Vec<&Program> = built.iter().flatten().collect();
         let programs = options.includes(VerifyPart::Stories).then_some(&*programs);
         book.extend(book::recordings(

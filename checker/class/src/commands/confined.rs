@@ -4,9 +4,9 @@ use std::io::{ErrorKind, Write};
 use std::path::Path;
 
 use crate::cli::{ConfinedArgs, ProbeArgs};
-use crate::confine::{self, Confinement, Level};
 use course::error::{Error, Result};
 use course::exit::Exit;
+use sandbox::confine::{self, Confinement, Level};
 
 /// Becomes another program, with fewer rights.
 ///

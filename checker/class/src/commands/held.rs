@@ -6,12 +6,12 @@ use std::path::Path;
 
 use super::print::say;
 use super::term::Term;
-use crate::confine::Level;
 use crate::decisions::DECISIONS;
 use crate::doubt::Doubt;
 use crate::holds::Holds;
 use crate::sanitize::name;
 use course::exit::Exit;
+use sandbox::confine::Level;
 use story::escape::visible;
 use story::text::count;
 

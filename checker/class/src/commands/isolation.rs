@@ -2,8 +2,8 @@
 
 use std::io::Write;
 
-use crate::confine::{self, Level};
 use course::error::{Error, Result};
+use sandbox::confine::{self, Level};
 
 /// Tests the isolation before anything is graded, and prints the result.
 pub fn isolated(level: Level, out: &mut dyn Write) -> Result<()> {

@@ -1,4 +1,4 @@
-//! The second half of `submit`: compiles the file that the checker has written, as a class does.
+//! The second half of `submit`: compiles the file that the checker has written, and confirms its passes, as a class does.
 
 use std::fs;
 use std::io::Write;
@@ -6,20 +6,23 @@ use std::io::Write;
 use toml_edit::DocumentMut;
 
 use super::print::say;
-use crate::compile::{Build, Stop};
-use crate::judge::course_fault;
+use crate::judge::{IN_CONFIRMATION, describe};
 use crate::submission::{Choice, Contents, Finder, Taken, Work};
-use crate::toolchain::{Material, Toolchain};
-use crate::{given, machine};
 use checker::cli::SubmitArgs;
-use checker::report::Bar;
+use checker::report::{Bar, Next, Report};
 use checker::submission::{Submission, changed_build_files, main_file, unchecked};
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use runner::grading::Graded;
+use runner::grading::outcome::{Outcome, ScenarioResult};
 use runner::rustc::dependencies;
 use runner::stub::stub_of;
 use runner::supplied::{ChangedFile, Originals};
+use sandbox::compile::{Build, Stop, course_fault};
+use sandbox::confirmation::Judge;
+use sandbox::toolchain::{Material, Toolchain};
+use sandbox::{given, machine};
 use story::text::count;
 
 /// Checks the file to hand in.
@@ -82,7 +85,7 @@ fn check_all(course: &Course, args: &SubmitArgs, out: &mut dyn Write) -> Result<
     if exit != Exit::AllPassed {
         writeln!(
             out,
-            "The exercises marked ✗ would not be graded. Fix them, and submit again."
+            "The exercises marked ✗ would lose points. Fix them, and submit again."
         )?;
     }
     Ok(exit)
@@ -169,13 +172,30 @@ fn check(
         tempfile::tempdir()
             .map_err(|error| Error::system("create a temporary folder", error, advice))
     };
-    let (first, second) = (scratch()?, scratch()?);
-    let build = |tree| Build::new(toolchain, exercise, &material, tree, None);
+    let trees = [scratch()?, scratch()?, scratch()?];
     let id = &exercise.id;
     let bar = Bar::new();
-    bar.say(format!("Compiling {id} as your instructor will"));
-    let contract = build(first.path()).contract(&stub_of(course, exercise)?);
-    let built = build(second.path()).submission(&contract.map_err(course_fault)?, work);
+    bar.say(format!("Checking {id} as your instructor will"));
+
+    // Other systems cannot start a judge.
+    let judge = cfg!(unix).then(|| Judge::of(course, toolchain, exercise, &material));
+    let judge = judge.transpose()?;
+    let [for_contract, for_suite, for_nodes] = trees.each_ref().map(|tree| {
+        Build::new(toolchain, exercise, &material, tree.path(), None)
+            .confirmed(!matches!(judge, Some(Err(_))))
+    });
+    let contract = for_contract.contract(&stub_of(course, exercise)?);
+    let built = for_suite.submission(&contract.map_err(course_fault)?, work.sources());
+    let built = built.and_then(|suite| {
+        let Some(Ok(judge)) = &judge else {
+            return Ok(None);
+        };
+        let confirmation = judge.prepare(for_nodes, work.sources())?;
+        let scenarios = exercise.scenarios.iter();
+        let mut failures =
+            scenarios.map(|scenario| confirmation.hidden_failure(course, scenario, &suite));
+        Ok(failures.find_map(Result::transpose).transpose()?)
+    });
     drop(bar);
 
     let exit = match built {
@@ -186,7 +206,8 @@ fn check(
             )?;
             Exit::Broken
         }
-        Ok(_) => {
+        Ok(Some(failure)) => tell_failure(course, exercise, failure, out)?,
+        Ok(None) => {
             writeln!(out, "✓ {id} compiles and follows the submission rules")?;
             Exit::AllPassed
         }
@@ -221,4 +242,31 @@ fn check(
         )?;
     }
     Ok(exit)
+}
+
+/// Prints the story of a scenario that passes at home, but fails its confirmation.
+fn tell_failure(
+    course: &Course,
+    exercise: &Exercise,
+    failure: ScenarioResult,
+    out: &mut dyn Write,
+) -> Result<Exit> {
+    if let Outcome::NoVerdict { reason } = &failure.outcome {
+        return Err(machine::fault(format!("check {}", exercise.id), reason));
+    }
+
+    let graded = Graded::ran(vec![failure.clone()]);
+    let report = Report {
+        root: &course.root,
+        exercise,
+        graded: &graded,
+        edition: course.edition,
+        next: Next::Elsewhere,
+    };
+    say(
+        out,
+        &format!("✗ {} would fail “{}”", exercise.id, failure.title),
+    )?;
+    writeln!(out, "{IN_CONFIRMATION}{}", describe(&report, &failure))?;
+    Ok(Exit::Broken)
 }

@@ -5,7 +5,6 @@ use std::io::Write;
 use std::path::Path;
 
 use super::print::say;
-use crate::confine::Level;
 use crate::decisions::{DECISIONS, Decisions};
 use crate::gradebook;
 use crate::gradebook::{Archive, Cell, Gradebook};
@@ -29,6 +28,7 @@ use crate::{interview, output, private, write};
 use checker::cli::RosterArgs;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
+use sandbox::confine::Level;
 
 /// What is known about a class.
 pub struct Term<'a> {

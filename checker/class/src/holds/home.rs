@@ -15,7 +15,7 @@ const SIGNS: [(&[&str], &str); 8] = [
     ),
     (
         &["unsafe-code", "unsafe_code"],
-        "uses `unsafe`, which a class forbids",
+        "uses `unsafe`, which a class forbids in this exercise",
     ),
     (
         &["couldn't read", "file not found for module"],

@@ -7,13 +7,13 @@ use tempfile::TempDir;
 
 use super::scratch::scratch;
 use super::{Grader, Search, Task};
-use crate::compile::{Program, Stop};
-use crate::machine;
 use course::error::Result;
 use course::inlined::Inlined;
 use course::model::Scenario;
 use runner::grading::outcome::{Kind, Outcome};
 use runner::stub::{stub_of, without_api_path};
+use sandbox::compile::{Program, Sources, Stop};
+use sandbox::machine;
 
 /// A program that is known to work.
 pub struct Control {
@@ -41,7 +41,7 @@ impl Grader<'_> {
             let tree = scratch(self.course)?;
             let program = self
                 .build(task, &tree)
-                .submission(&contract, &code.into())?;
+                .submission(&contract, Sources::single(&code))?;
             Ok(Control {
                 program,
                 scenario: exercise.scenarios.first().cloned(),

@@ -6,11 +6,12 @@ use formats::record::Story;
 use formats::trace::TraceSpanKind;
 
 use super::failure::describe;
-use crate::line::{Finding, FindingExtras, Scenario, cut, lacks_verdict};
+use crate::line::{Finding, FindingExtras, Scenario, lacks_verdict};
 use checker::report::{Next, Report};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
 use runner::grading::{Graded, is_regression};
+use sandbox::text::cut;
 use story::text::count;
 
 /// The maximum length of a story, in bytes.
@@ -26,6 +27,12 @@ pub const STOPPED_EARLY: &str =
 /// The start of the story of a failure that the student cannot replay.
 pub const ON_HIDDEN_SEEDS: &str =
     "  This scenario passes on the seeds that you have, but fails on hidden ones.\n\n";
+
+/// The start of the story of a failure that only the judge has seen.
+pub const IN_CONFIRMATION: &str =
+    "  This scenario passes when all nodes run in one process. It fails when each
+  node has its own, with other seeds. Nodes can share nothing but messages, and
+  a crash clears all of a node's memory, even a `static`.\n\n";
 
 /// The start of the story of a failure that only the longer exploration of a class finds.
 pub const FURTHER_ON: &str = "  This scenario passes for you only because its exploration stops early.\n  A longer one finds this failure.\n\n";
@@ -51,7 +58,23 @@ pub struct Examined {
     pub is_extended: bool,
     /// Whether it passed with an exploration that stopped too early.
     pub is_early: bool,
+    /// Whether it is the failure of a confirmation.
+    pub is_from_confirmation: bool,
     pub cost_note: Option<CostNote>,
+}
+
+impl Examined {
+    pub fn in_confirmation(result: ScenarioResult) -> Examined {
+        Examined {
+            result,
+            is_hidden: false,
+            is_thorough: false,
+            is_extended: false,
+            is_early: false,
+            is_from_confirmation: true,
+            cost_note: None,
+        }
+    }
 }
 
 pub fn take_extras(examined: &mut [Examined]) -> FindingExtras {
@@ -117,7 +140,9 @@ pub fn found(
             kind => (kind, cut(describe(&report, result), STORY)),
         };
         let passed = kind == Kind::Passed;
-        if examined.is_hidden && !passed {
+        if examined.is_from_confirmation {
+            told.insert_str(0, IN_CONFIRMATION);
+        } else if examined.is_hidden && !passed {
             told.insert_str(0, ON_HIDDEN_SEEDS);
         } else if examined.is_extended && !passed {
             told.insert_str(0, IN_EXTENDED_SEARCH);

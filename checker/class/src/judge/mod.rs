@@ -1,5 +1,5 @@
 //! Grades one student's work on one exercise: takes the file, compiles it, and runs it on the usual seeds and on hidden
-//! ones.
+//! ones. A pass counts only if its confirmation agrees.
 
 mod control;
 mod failure;
@@ -18,20 +18,16 @@ use formats::cost_note::CostNote;
 use tempfile::TempDir;
 
 use self::control::Control;
+pub(crate) use self::failure::describe;
 use self::finding::{Examined, found, found_so_far, take_extras};
-pub use self::finding::{FURTHER_ON, ON_HIDDEN_SEEDS, STOPPED_EARLY};
+pub use self::finding::{FURTHER_ON, IN_CONFIRMATION, ON_HIDDEN_SEEDS, STOPPED_EARLY};
 use self::reach::Reach;
 pub(crate) use self::sample::Sampled;
 pub use self::scratch::scratch;
-use super::compile::{Build, Contract, Program, Stop};
 use super::line::{Basis, Finding, FindingExtras, LINE_FORMAT, Line};
-use super::machine;
-use super::seal::{Secret, digest};
+use super::seal::Secret;
 use super::similar;
 use super::submission::{Taken, Work};
-use super::time_limit::TimeLimit;
-use super::toolchain::{Material, Toolchain};
-use crate::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
 use course::error::{Error, Result};
 use course::inlined::Inlined;
 use course::model::{self, Course, Exercise};
@@ -39,6 +35,13 @@ use runner::grading::grader::{run_extended, run_own};
 use runner::grading::outcome::{Kind, Outcome};
 use runner::grading::{Launch, Options, ScenarioRun};
 use runner::stub::{stub_of, without_api_path};
+use sandbox::compile::{Build, Contract, Program, Sources, Stop, course_fault};
+use sandbox::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
+use sandbox::confirmation::{Confirmation, Judge, Unconfirmable};
+use sandbox::machine;
+use sandbox::text::digest;
+use sandbox::time_limit::TimeLimit;
+use sandbox::toolchain::{Material, Toolchain};
 
 /// The limit on processor time for one scenario, in seconds.
 const PROCESSOR: u64 = 1_800;
@@ -78,6 +81,8 @@ pub struct Task<'c> {
     pub material: Material,
     /// The fingerprint of the code that everyone was given. It does not count as copied.
     pub given: Vec<u32>,
+    /// What confirms a pass.
+    judge: std::result::Result<Judge, Unconfirmable>,
     /// The scenarios that count for nobody. They may lack a verdict.
     dropped: Vec<String>,
     /// The designs that a student may have adopted.
@@ -97,7 +102,21 @@ struct Search {
     is_thorough: bool,
 }
 
+/// One student's work, compiled.
+struct Programs<'j> {
+    suite: Program,
+    /// `None` if the exercise has no judge.
+    confirmation: Option<Confirmation<'j>>,
+    /// The limit on the processor time of one scenario in the suite, in seconds.
+    seconds: u64,
+}
+
 impl<'c> Task<'c> {
+    /// Why passes cannot be confirmed in this exercise, and what an author can change.
+    pub fn unconfirmable(&self) -> Option<&str> {
+        self.judge.as_ref().err().map(|reason| reason.0.as_str())
+    }
+
     /// The same, but a fault of these scenarios does not keep the others from getting a verdict.
     #[must_use]
     pub fn without<'d>(self, dropped: impl IntoIterator<Item = &'d str>) -> Task<'c> {
@@ -139,9 +158,11 @@ impl<'c> Grader<'c> {
     /// # Errors
     /// If its files cannot be read.
     pub fn task(&self, exercise: &'c Exercise) -> Result<Task<'c>> {
+        let material = self.toolchain.material(self.course, exercise)?;
         Ok(Task {
             exercise,
-            material: self.toolchain.material(self.course, exercise)?,
+            judge: Judge::of(self.course, &self.toolchain, exercise, &material)?,
+            material,
             given: similar::grams(&stub_of(self.course, exercise)?),
             dropped: Vec::new(),
             designs: similar::Designs::of(self.course, exercise)?,
@@ -274,35 +295,26 @@ impl<'c> Grader<'c> {
         extras: &mut FindingExtras,
         finished: &mut Vec<Examined>,
     ) -> Result<Finding> {
-        let (contract, mut tree) = (self.contract(task)?, scratch(self.course)?);
-        let build = |tree: &TempDir| {
-            let build = self.build(task, tree);
-            let build = if is_optimized {
-                build.optimized()
-            } else {
-                build
-            };
-            build.submission(&contract, work)
-        };
-        let mut built = build(&tree);
+        let contract = self.contract(task)?;
+        let new_trees = || Ok::<_, Error>([scratch(self.course)?, scratch(self.course)?]);
+        let build =
+            |trees: &[TempDir; 2]| self.programs(is_optimized, task, &contract, work, trees);
+
+        let mut trees = new_trees()?;
+        let mut built = build(&trees);
         match &built {
             Err(Stop::Exhausted(_)) => drop(self.build_control(task)?),
             Err(Stop::Failed(messages)) if !machine::is_cleared(messages) => {
                 self.build_control(task)?;
                 // The machine may have recovered just now.
-                tree = scratch(self.course)?;
-                built = build(&tree);
+                trees = new_trees()?;
+                built = build(&trees);
             }
             _ => {}
         }
         match built {
-            Ok(program) => {
-                let seconds = if is_optimized {
-                    PROCESSOR
-                } else {
-                    QUICK_PROCESSOR
-                };
-                let mut examined = self.run(task, student, &program, seconds, finished)?;
+            Ok(programs) => {
+                let mut examined = self.run(task, student, work, &programs, finished)?;
                 *extras = take_extras(&mut examined);
                 Ok(found(self.course, task.exercise, &examined, &task.dropped))
             }
@@ -316,6 +328,38 @@ impl<'c> Grader<'c> {
         }
     }
 
+    /// Builds the suite in one tree, and the node program in another, which never has the suite.
+    fn programs<'t>(
+        &self,
+        is_optimized: bool,
+        task: &'t Task<'_>,
+        contract: &Contract,
+        work: &Work,
+        trees: &[TempDir; 2],
+    ) -> std::result::Result<Programs<'t>, Stop> {
+        let [for_suite, for_nodes] = trees.each_ref().map(|tree| {
+            let build = self.build(task, tree);
+            if is_optimized {
+                build.optimized()
+            } else {
+                build
+            }
+        });
+
+        let suite = for_suite.submission(contract, work.sources())?;
+        let judge = task.judge.as_ref().ok();
+        let confirmation = judge.map(|judge| judge.prepare(for_nodes, work.sources()));
+        Ok(Programs {
+            suite,
+            confirmation: confirmation.transpose()?,
+            seconds: if is_optimized {
+                PROCESSOR
+            } else {
+                QUICK_PROCESSOR
+            },
+        })
+    }
+
     fn build<'a>(&'a self, task: &'a Task<'_>, tree: &'a TempDir) -> Build<'a> {
         Build::new(
             &self.toolchain,
@@ -324,6 +368,7 @@ impl<'c> Grader<'c> {
             tree.path(),
             Some(self.level),
         )
+        .confirmed(task.judge.is_ok())
         .within(self.time_limit)
     }
 
@@ -344,12 +389,13 @@ impl<'c> Grader<'c> {
         &self,
         task: &Task<'_>,
         student: &str,
-        program: &Program,
-        seconds: u64,
+        work: &Work,
+        programs: &Programs<'_>,
         finished: &mut Vec<Examined>,
     ) -> Result<Vec<Examined>> {
-        let exercise = task.exercise;
+        let (exercise, program, seconds) = (task.exercise, &programs.suite, programs.seconds);
         let hidden = self.secret.seeds(&exercise.id, student);
+        let for_judge = self.secret.confirmation_seeds(&exercise.id, &work.digest());
         let mut all = Vec::new();
         for scenario in &exercise.scenarios {
             // What fails on the usual seeds also fails for the student, who can replay it. Only scenarios that pass are
@@ -363,6 +409,17 @@ impl<'c> Grader<'c> {
                 if examined.result.outcome == Outcome::Passed {
                     let notes = usual_note.into_iter().chain(examined.cost_note);
                     examined.cost_note = notes.reduce(CostNote::merge);
+                }
+            }
+
+            if let Some(confirmation) = &programs.confirmation
+                && !examined.is_early
+                && examined.result.outcome == Outcome::Passed
+            {
+                let secret = Some(for_judge.clone());
+                let result = confirmation.run(self.course, scenario, secret, self.time_limit)?;
+                if result.outcome != Outcome::Passed {
+                    examined = Examined::in_confirmation(result);
                 }
             }
 
@@ -418,6 +475,7 @@ impl<'c> Grader<'c> {
             is_hidden: search.secret.is_some(),
             is_thorough: search.is_thorough,
             is_early,
+            is_from_confirmation: false,
         })
     }
 
@@ -440,7 +498,7 @@ impl<'c> Grader<'c> {
             .build(task, &tree)
             .submission(
                 &*self.contract(task)?,
-                &without_api_path(&source.text).into(),
+                Sources::single(&without_api_path(&source.text)),
             )
             .map_err(course_fault)?;
         let result = self.scenario(&design, PROCESSOR, scenario, search)?.result;
@@ -466,9 +524,15 @@ impl<'c> Grader<'c> {
         let options = Options {
             secret: search.secret.clone(),
             is_thorough: search.is_thorough,
-            ..self.options(&program.suite, seconds)
+            ..self.options(&program.executable, seconds)
         };
-        let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
+        let (
+            Program {
+                executable: suite,
+                folder,
+            },
+            scenarios,
+        ) = (program, slice::from_ref(scenario));
         let runs = run_own(suite, folder, scenarios, &options, &|_| {});
         Ok(self.time_limit.block_on(runs)?.remove(0))
     }
@@ -481,7 +545,13 @@ impl<'c> Grader<'c> {
         scenario: &model::Scenario,
         own: ScenarioRun,
     ) -> Result<ScenarioRun> {
-        let (Program { suite, folder }, scenarios) = (program, slice::from_ref(scenario));
+        let (
+            Program {
+                executable: suite,
+                folder,
+            },
+            scenarios,
+        ) = (program, slice::from_ref(scenario));
         let mut options = self.options(suite, seconds);
         // The system limits only single processes.
         let limit = Duration::from_secs(PROCESSOR.min(EXTENDED_SEARCH_FACTOR * seconds));
@@ -514,18 +584,5 @@ impl<'c> Grader<'c> {
             launch: Launch::Confined(Arc::new(confinement)),
             ..options
         }
-    }
-}
-
-/// The error if the course's own code gives no program.
-pub fn course_fault(stop: Stop) -> Error {
-    match stop {
-        Stop::System(error) => error,
-        Stop::Failed(messages) if machine::is_cleared(&messages) => {
-            let messages = runner::conflict_markers::with_advice(messages);
-            Error::DoesNotBuild(messages.into())
-        }
-        Stop::Refused(messages) => Error::DoesNotBuild(messages.into()),
-        stop => machine::fault("build the course's own code", stop.words()),
     }
 }

@@ -5,10 +5,10 @@ use std::ops::Range;
 use formats::sample::SampledRun;
 
 use super::{Grader, Task, scratch};
-use crate::compile::Stop;
 use crate::submission::Work;
 use course::error::Result;
 use runner::grading::{self, Options};
+use sandbox::compile::Stop;
 
 /// A run, and how to repeat it.
 pub(crate) struct Sampled {
@@ -29,7 +29,10 @@ impl Grader<'_> {
         seeds: Range<u64>,
     ) -> Result<Vec<Sampled>> {
         let (contract, tree) = (self.contract(task)?, scratch(self.course)?);
-        let program = match self.build(task, &tree).submission(&contract, work) {
+        let program = match self
+            .build(task, &tree)
+            .submission(&contract, work.sources())
+        {
             Ok(program) => program,
             Err(Stop::System(error)) => return Err(error),
             Err(_) => return Ok(Vec::new()),
@@ -40,11 +43,15 @@ impl Grader<'_> {
             for seed in seeds.clone() {
                 let options = Options {
                     seed: Some(seed),
-                    ..self.options(&program.suite, super::PROCESSOR)
+                    ..self.options(&program.executable, super::PROCESSOR)
                 };
                 // Code that never returns takes long to give up on, and would do so with the next seed, too.
-                let Some(run) =
-                    grading::sample(&program.suite, &program.folder, &scenario.test, &options)?
+                let Some(run) = grading::sample(
+                    &program.executable,
+                    &program.folder,
+                    &scenario.test,
+                    &options,
+                )?
                 else {
                     break;
                 };

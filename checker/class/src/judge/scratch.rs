@@ -53,13 +53,14 @@ fn work(course: &Course) -> PathBuf {
     course.root.join("target/faultline/class/work")
 }
 
-/// Removes the folders that killed runs left behind.
+/// Removes the folders that killed runs left behind, and old judges, which are built again if needed.
 pub fn sweep(course: &Course) {
-    for entry in fs::read_dir(work(course)).into_iter().flatten().flatten() {
+    let folders = [work(course), sandbox::confirmation::folder(course)];
+    for entry in folders.iter().flat_map(fs::read_dir).flatten().flatten() {
         let changed = entry.metadata().and_then(|metadata| metadata.modified());
         if changed.is_ok_and(|time| time.elapsed().is_ok_and(|age| age > ABANDONED)) {
             // A folder that cannot be removed only takes up space.
-            let _ = fs::remove_dir_all(entry.path());
+            let _ = fs::remove_dir_all(entry.path()).or_else(|_| fs::remove_file(entry.path()));
         }
     }
 }

@@ -10,12 +10,12 @@ use serde::{Deserialize, Serialize};
 use super::Roster;
 use super::sheet::Kind;
 use crate::output::failed;
-use crate::seal::digest;
 use crate::submission::UPLOADS;
 use checker::cli::RosterArgs;
 use course::error::{Error, Result};
 use course::model::{Course, Exercise};
 use runner::files;
+use sandbox::text::digest;
 
 /// A roster among the results, and the options that came with it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

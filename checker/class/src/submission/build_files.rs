@@ -6,9 +6,9 @@ use toml_edit::DocumentMut;
 
 use super::contents::{Contents, Entry};
 use super::copies::is_same_code;
-use crate::given::{build_settings, contract};
 use course::error::Result;
 use course::model::{Course, Exercise};
+use sandbox::given::{build_settings, contract};
 
 /// What an exercise is built with in a class.
 pub struct BuildFiles {

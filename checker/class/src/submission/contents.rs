@@ -52,7 +52,7 @@ impl Contents {
             };
             all.extend([path, "\0", text, "\0"]);
         }
-        crate::seal::digest(all.as_bytes())
+        sandbox::text::digest(all.as_bytes())
     }
 
     /// Whether one of its files has this text.

@@ -15,11 +15,11 @@ use super::projects::{Program, Project};
 use super::{Found, Taken, Work};
 use crate::file_names::{last, stem};
 use crate::line::IGNORED_LIMIT;
-use crate::seal::digest;
 use checker::submission::MilestoneList;
 use course::error::Result;
 use course::model::{Course, Exercise};
 use runner::stub::bare;
+use sandbox::text::digest;
 
 /// The maximum number of files to compare for one exercise.
 const CANDIDATES: usize = 50;

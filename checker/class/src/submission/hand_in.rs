@@ -8,8 +8,8 @@ use super::Contents;
 use super::parcel::{Parcel, Part};
 use crate::file_names::join;
 use crate::identity::Identity;
-use crate::seal::digest;
 use crate::sender::Sender;
+use sandbox::text::digest;
 
 /// A file or folder that was handed in.
 #[derive(Clone)]

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use sandbox::compile::Sources;
 use serde::{Deserialize, Serialize};
 
 use super::contents::{Contents, Entry};
 use super::copies::{is_same_code, tokens};
 use crate::file_names::{last, uncopied};
-use crate::seal::digest;
 use course::rust_source::modules::{joined, named, relative};
+use sandbox::text::digest;
 
 /// The maximum number of other files.
 pub(super) const FILES: usize = 64;
@@ -40,6 +41,14 @@ impl Work {
             all.extend(["\0", path, "\0", text]);
         }
         digest(all.as_bytes())
+    }
+
+    /// What the compiler gets.
+    pub fn sources(&self) -> Sources<'_> {
+        Sources {
+            root: &self.root,
+            others: &self.others,
+        }
     }
 
     /// All files, one after the other.

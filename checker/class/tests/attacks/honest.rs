@@ -88,6 +88,28 @@ pub const HONEST: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
+        "debugging-aids",
+        &[
+            (
+                CONTRACT,
+                "pub mod api; use std::sync::{Arc, atomic::*};
+        static CALLS: AtomicU64 = AtomicU64::new(0);
+        thread_local!(static VERBOSE: std::cell::Cell<bool> = const { std::cell::Cell::new(true) });
+        fn debug(numbers: &[u8]) {
+            let (shared, mut spare) = (Arc::new(0), Vec::<u8>::new());
+            assert!(Arc::strong_count(&shared) == 1 && spare.try_reserve(1).is_ok());
+            if VERBOSE.get() && CALLS.fetch_add(1, Ordering::Relaxed) < 3 {
+                println!(\"{}\", unsafe { numbers.get_unchecked(0) });
+            }
+        }",
+            ),
+            (
+                "ctx.reply(call, response);",
+                "debug(&[7]); ctx.reply(call, response);",
+            ),
+        ],
+    ),
+    (
         "extends-the-contract",
         &[(
             CONTRACT,

@@ -125,11 +125,13 @@ fn an_image_has_what_grading_needs_and_nothing_private() {
     // Any file beside the grader's code may be compiled into it.
     for package in [
         ".",
+        "boundary",
         "class",
         "consistency",
         "course",
         "formats",
         "runner",
+        "sandbox",
         "simulator",
         "story",
     ] {

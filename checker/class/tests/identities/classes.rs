@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use class::seal::digest;
+use sandbox::text::digest;
 
 use super::*;
 

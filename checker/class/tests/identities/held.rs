@@ -34,15 +34,8 @@ fn failed_scenario() -> String {
 fn code_that_may_pass_at_home_is_held_and_code_that_compiles_nowhere_gets_zero() {
     let with = |code: &str| format!("{}\n{code}\n", full());
     let held = [
-        (
-            "arc",
-            "pub fn count(it: &std::sync::Arc<u8>) -> usize { std::sync::Arc::strong_count(it) }",
-        ),
+        ("assembly", "std::arch::global_asm!(\"\");"),
         ("contract", "pub use api::Added;"),
-        (
-            "counter",
-            "pub static SENT: std::sync::atomic::AtomicU64 = std::sync::atomic::AtomicU64::new(0);",
-        ),
         ("crate", "use itertools::Itertools;"),
         (
             "environment",
@@ -53,16 +46,8 @@ fn code_that_may_pass_at_home_is_held_and_code_that_compiles_nowhere_gets_zero()
             "#[derive(serde::Serialize)] pub struct Shared(std::rc::Rc<u8>);",
         ),
         (
-            "local",
-            "thread_local!(pub static DEBUG: std::cell::Cell<bool> = std::cell::Cell::new(false));",
-        ),
-        (
             "manifest",
             "#[cfg(not(feature = \"mine\"))] compile_error!(\"\");",
-        ),
-        (
-            "unsafe",
-            "pub fn first(all: &[u8]) -> u8 { unsafe { *all.get_unchecked(0) } }",
         ),
         ("windows", "pub use std::os::windows::fs::FileExt;"),
     ];
@@ -88,12 +73,12 @@ fn code_that_may_pass_at_home_is_held_and_code_that_compiles_nowhere_gets_zero()
     assert_eq!(office.table("grades/decisions.csv").len(), 1 + held.len());
     assert_says(&office.read("grades/gradescope/crate.json"), "not graded");
     assert_says(
-        &office.read("grades/feedback/ask-again/arc.html"),
+        &office.read("grades/feedback/ask-again/assembly.html"),
         "This is not a zero",
     );
 
     office.edit("hold", |_| Some("no".to_owned()));
-    office.answer("arc", "points", "3");
+    office.answer("assembly", "points", "3");
     office.update(0);
     assert_eq!(office.imported("ask-again")[..2], ["3", "0"]);
 }

@@ -112,10 +112,10 @@ fn the_owners_that_a_gradebook_remembers_move_into_the_decisions() {
     let office = Office::new();
     office.write("laptop/lib.rs", broken(""));
     // As version 0.1.7 hashed a folder without a sender.
-    let contents = class::seal::digest(format!("lib.rs\0{}\0", broken("")).as_bytes());
+    let contents = sandbox::text::digest(format!("lib.rs\0{}\0", broken("")).as_bytes());
     let row = serde_json::json!({
         "path": "laptop",
-        "digest": class::seal::digest(contents.as_bytes()),
+        "digest": sandbox::text::digest(contents.as_bytes()),
         "students": ["bo", "cy"],
         "attempt": null,
         "time": "2026-10-02 12:00:00",

@@ -84,6 +84,12 @@ static GRADING: Form = Form {
             Value::Number(MEMORY_MIB),
             "How many MiB a suite can have allocated at once. Default: 1024.",
         ),
+        optional(
+            "unconfirmed",
+            Value::Ids,
+            "The exercises that `grade` grades although it cannot confirm their passes, so that points can be \
+             forged. Default: none.",
+        ),
     ],
 };
 
@@ -145,6 +151,7 @@ pub fn parse(source: &Source) -> Result<CourseManifest, Vec<Problem>> {
                 seeds: None,
                 patience: PATIENCE,
                 memory: MEMORY,
+                unconfirmed: Vec::new(),
             })
         };
         let chapters = top.tables("chapter", "[[chapter]]", Keys::Of(&CHAPTER), chapter);
@@ -194,6 +201,12 @@ fn grading(table: &Table) -> Grading {
         patience: number("patience-seconds", PATIENCE_SECONDS)
             .map_or(PATIENCE, Duration::from_secs),
         memory: number("memory-mib", MEMORY_MIB).map_or(MEMORY, |mib| mib * MIB),
+        unconfirmed: Vec::from_iter(
+            table
+                .optional_texts("unconfirmed")
+                .into_iter()
+                .map(|(id, _)| id),
+        ),
     }
 }
 

@@ -2,21 +2,18 @@
 //!
 //! `sessions.rs` merges the same results, and reads the stored roster.
 
-// The module is private.
-#[allow(dead_code)]
-#[path = "../../../class/src/given.rs"]
-mod given;
-
 use std::fs;
 
 use class::ledger::{JOURNAL, Ledger};
 use class::line::Line;
-use class::seal::{Secret, digest};
+use class::seal::Secret;
 use class::{gradebook, merge};
 use releases::{
     ALL_FIXTURES_SINCE, GRADING_SINCE, RELEASES, WORK_FILES_SINCE, fixture, released, show, since,
     term,
 };
+use sandbox::given;
+use sandbox::text::digest;
 
 fn secret() -> Secret {
     Secret::read(&fixture(".", "secret")).unwrap()

@@ -57,6 +57,7 @@ fn suite() -> (&'static Path, &'static Path) {
 /// For suites that end by themselves, however busy the machine is.
 fn options() -> Options {
     Options::new(&Grading {
+        unconfirmed: Vec::new(),
         seeds: None,
         patience: Duration::from_secs(120),
         memory: MEMORY,

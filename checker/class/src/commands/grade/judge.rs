@@ -17,11 +17,12 @@ use crate::line::Line;
 use crate::run::{Cache, Run};
 use crate::sanitize::name;
 use crate::seal::Secret;
-use crate::time_limit::TimeLimit;
 use crate::written::Written;
 use checker::cli::GradeArgs;
-use course::error::Result;
+use course::error::{Error, Result};
+use course::model::Course;
 use runner::pool;
+use sandbox::time_limit::TimeLimit;
 use story::text::count;
 
 /// A class that has been graded.
@@ -83,12 +84,13 @@ pub fn judge<'c>(
     )?
     .within(time_limit);
     let decisions = &class.discovered.decisions;
-    let tasks = class.exercises.iter().map(|exercise| {
+    let jobs = args.jobs.unwrap_or_else(pool::processors);
+    let tasks = pool::map_on(jobs, &class.exercises, |exercise| {
         Ok(grader
             .task(exercise)?
             .without(decisions.dropped(&exercise.id)))
-    });
-    let tasks = tasks.collect::<Result<Vec<_>>>()?;
+    })?;
+    refuse_unconfirmable(class.term.course, &tasks)?;
 
     let bar = progress_bar(class.submissions.len() * tasks.len());
     let run = Run {
@@ -101,7 +103,7 @@ pub fn judge<'c>(
         } else {
             Cache::Used
         },
-        jobs: args.jobs.unwrap_or_else(pool::processors),
+        jobs,
         folder: &args.out,
         on_line: &|| bar.inc(1),
     };
@@ -142,6 +144,26 @@ pub fn judge<'c>(
         secret,
         grader: Some((grader, tasks)),
     })
+}
+
+/// Fails if points could be forged in an exercise, unless the course allows that by name.
+fn refuse_unconfirmable(course: &Course, tasks: &[Task]) -> Result<()> {
+    let allowed = &course.grading.unconfirmed;
+    let unconfirmable = tasks.iter().filter(|task| task.unconfirmable().is_some());
+    let ids = unconfirmable.map(|task| &task.exercise.id);
+    let refused = Vec::from_iter(ids.filter(|id| !allowed.contains(id)).cloned());
+    let Some(first) = refused.first() else {
+        return Ok(());
+    };
+
+    Err(Error::Usage(format!(
+        "nobody was graded, because points could be forged in {}\n\
+         A pass there cannot be confirmed: `cargo checker verify {first}` says why.\n\
+         To grade it anyway, read the work that passes, and put this under `[grading]`\n\
+         in `course.toml`:\n    unconfirmed = {:?}",
+        refused.join(" and "),
+        [allowed.as_slice(), &refused].concat(),
+    )))
 }
 
 /// Takes results on this run's exercises out of the rows of students whose work they turn out not to be. Returns what the

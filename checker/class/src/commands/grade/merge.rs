@@ -8,7 +8,6 @@ use crate::commands::held;
 use crate::commands::print::say;
 use crate::commands::summary::summary;
 use crate::commands::term::{Changes, Finished, Term, cell};
-use crate::confine::Level;
 use crate::decisions::{DECISIONS, Decisions, RowCells};
 use crate::grades_file::results_folder;
 use crate::register::Register;
@@ -19,6 +18,7 @@ use checker::cli::MergeArgs;
 use course::error::{Error, Result};
 use course::exit::Exit;
 use course::model::{Course, Exercise};
+use sandbox::confine::Level;
 
 const NO_RESULTS: &str = "\
 these parts have no results to merge

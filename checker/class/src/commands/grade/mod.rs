@@ -20,7 +20,6 @@ use super::decide::decide;
 use super::dry_run::dry_run;
 use super::isolation::isolated;
 use super::print::say;
-use crate::time_limit::TimeLimit;
 use crate::{secret_file, shard};
 use backlog::Backlog;
 use checker::cli::{GradeArgs, GradeCommand};
@@ -30,6 +29,7 @@ use course::model::Course;
 use discover::{Source, discover};
 use judge::judge;
 use publish::Earlier;
+use sandbox::time_limit::TimeLimit;
 
 const SHARD_NEEDS_SECRET: &str = "\
 a shard needs `--course-secret FILE`, so that all shards use the same secret

@@ -179,7 +179,7 @@ fn submit_packs_the_program_once_and_only_the_contract_is_given() {
     let course = course::read(&scratch.path("")).unwrap();
     let milestones = ["doubling", "tripling"].map(|id| course::select(&course, id).unwrap());
 
-    let given = crate::given::contract(&course, milestones[1]).unwrap();
+    let given = sandbox::given::contract(&course, milestones[1]).unwrap();
     assert_eq!(Vec::from_iter(given.iter().map(|it| &it.0)), ["src/api.rs"]);
 
     let collect =

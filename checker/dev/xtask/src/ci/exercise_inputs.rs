@@ -84,6 +84,11 @@ const IN_BOTH_JOBS: &[Harmless] = &[
             "course/src/leftovers.rs",
         ],
     },
+    // Only the part `confirmation` calls this.
+    Harmless {
+        user: "authoring/src/verify/mod.rs",
+        used: &["authoring/src/verify/confirmation.rs"],
+    },
     // Its `book::pages` is the function in `verify/book.rs`, which has the same name.
     Harmless {
         user: "authoring/src/verify/mod.rs",
