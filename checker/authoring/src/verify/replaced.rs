@@ -23,7 +23,7 @@ const SETTINGS: &str = "\
     max_steady_requests messages_per_operation most_faults must_serve nodes/names not_before \
     one_way_partitions only only_from operation_is_a operations other_sizes partition_for \
     partitions pause_for pauses/pauses_of promise reads requests runs safe_with_clients \
-    safe_with_requests schedules seeds skew spacing state_is_bounded_at state_size states step_is_a steps success timeouts warm_up what_if \
+    safe_with_requests schedules seeds shrink_inside skew spacing state_is_bounded_at state_size states step_is_a steps success timeouts warm_up what_if \
     when/as_long_as/despite_faults workload workloads";
 
 /// These turn a specification into a scenario, which has settings of its own.
