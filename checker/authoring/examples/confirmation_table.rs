@@ -91,7 +91,7 @@ fn confirm(
         let tree = tempfile::tempdir()?;
         let build = Build::new(toolchain, exercise, &material, tree.path(), None);
         let confirmation = judge.prepare(build, Sources::single(&variant.code));
-        let confirmation = confirmation.map_err(course_fault)?;
+        let confirmation = confirmation.map_err(course_fault)?.without_shrinking();
 
         let (began, mut outcome) = (Instant::now(), Outcome::Passed);
         for scenario in variant.scenarios() {

@@ -44,6 +44,7 @@ pub struct Confirmation<'j> {
     judge: &'j Judge,
     node: Program,
     level: Option<Level>,
+    shrinks: bool,
 }
 
 impl Judge {
@@ -112,6 +113,7 @@ impl Judge {
                 judge: self,
                 node,
                 level,
+                shrinks: true,
             }),
             Err(Stop::Failed(messages)) if crate::machine::is_cleared(&messages) => {
                 Err(Stop::Refused(format!(
@@ -127,6 +129,15 @@ impl Judge {
 }
 
 impl Confirmation<'_> {
+    /// Reports each failure as it is found, for a caller that needs no story.
+    #[must_use]
+    pub fn without_shrinking(self) -> Self {
+        Confirmation {
+            shrinks: false,
+            ..self
+        }
+    }
+
     /// Runs a sample of a scenario. Without a `secret`, it has the usual seeds.
     ///
     /// # Errors
@@ -199,6 +210,7 @@ impl Confirmation<'_> {
         let options = Options {
             jobs: 1,
             secret,
+            shrinks: self.shrinks,
             launch: Launch::Confined(Arc::new(launch)),
             ..options
         };

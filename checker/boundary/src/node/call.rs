@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use simulator::remote::catch_panic;
+use simulator::remote::{Situation, catch_panic};
 use simulator::{Disk, Node};
 
 use super::arguments::{Callback, Generator};
@@ -103,16 +103,28 @@ impl<'a> Call<'a> {
 
     /// Takes the context of a callback.
     pub fn context<N: Node>(&mut self) -> Callback<N> {
-        Callback::new(self.value(), self.disk(), self.random())
+        Callback::new(self.situation(), self.disk(), self.random())
+    }
+
+    /// Unlike its generic caller, this is not compiled again for every student.
+    fn situation(&mut self) -> Situation {
+        self.value()
     }
 
     /// Runs the function. If it panics, its arguments are still given back.
     pub fn run(&mut self, function: impl FnOnce(Returned)) {
-        let returned = Returned {
-            held: self.held,
-            result: &mut self.result,
-        };
-        if let Some(place) = catch_panic(|| function(returned)) {
+        let mut function = Some(function);
+        self.run_erased(&mut |returned| function.take().expect("it runs once")(returned));
+    }
+
+    fn run_erased(&mut self, function: &mut dyn FnMut(Returned)) {
+        let panic = catch_panic(&mut || {
+            function(Returned {
+                held: self.held,
+                result: &mut self.result,
+            });
+        });
+        if let Some(place) = panic {
             self.ending = Ending::Panicked(place);
         }
     }

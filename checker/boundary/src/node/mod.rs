@@ -33,7 +33,7 @@ pub fn serve(dispatch: fn(&str, &mut Call)) -> io::Result<()> {
     loop {
         let request = Incoming::receive(&mut channel, usize::MAX)?;
         let mut call = Call::new(request, &mut held);
-        let failure = catch_panic(|| {
+        let failure = catch_panic(&mut || {
             let name = call.begin();
             dispatch(&name, &mut call);
         });

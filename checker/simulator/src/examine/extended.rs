@@ -22,7 +22,7 @@ pub(super) fn note(inquiry: &Inquiry<'_>, which: &Which, seeds: u64) -> Option<S
         | Which::Plan(_)
         | Which::Untold(_)
         | Which::Shrunk(_)
-        | Which::Confirmation => return None,
+        | Which::Confirmation { .. } => return None,
         Which::Part { .. } => 0,
         Which::All { .. } | Which::UntilFound | Which::Thorough => parts(inquiry, seeds),
     };

@@ -27,7 +27,7 @@ pub(crate) fn trace(experiment: &dyn Experiment, order: &Order) -> Option<Trace>
         | Which::UntilFound
         | Which::Thorough
         | Which::Part { .. }
-        | Which::Confirmation => seeded(experiment, order.salt, 1),
+        | Which::Confirmation { .. } => seeded(experiment, order.salt, 1),
     };
     let watch = Watch {
         trace: true,

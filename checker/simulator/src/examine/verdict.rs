@@ -105,7 +105,7 @@ fn examine_once<'a>(
     let settings = experiment.settings();
     let seeds = match &order.which {
         Which::All { seeds } => seeds.unwrap_or(settings.seeds),
-        Which::UntilFound | Which::Thorough | Which::Part { .. } | Which::Confirmation => {
+        Which::UntilFound | Which::Thorough | Which::Part { .. } | Which::Confirmation { .. } => {
             settings.seeds
         }
         Which::Seed(_) | Which::Plan(_) | Which::Untold(_) | Which::Shrunk(_) => 1,
@@ -151,7 +151,7 @@ impl Inquiry<'_> {
         let ending = match which {
             Which::Plan(plan) | Which::Untold(plan) => return self.replay_saved(plan),
             Which::Shrunk(plan) => return self.replay(plan, true),
-            Which::Confirmation => return self.confirm(),
+            Which::Confirmation { .. } => return self.confirm(),
             Which::Seed(seed) => self.one_seed(*seed),
             Which::Part { number, .. } => {
                 let ending = schedule::part(self, *number);

@@ -174,24 +174,25 @@ pub(super) fn order(orders: &Orders) -> Result<Order, String> {
         Some(secret) => Salt::secret(&secret),
         None => USUAL_SALT,
     };
+    let shrinks = orders.get(UNSHRUNK_VARIABLE).is_none();
     let which = if crate::basics::remote::is_judge() {
-        Which::Confirmation
+        Which::Confirmation { shrinks }
     } else if let Some(path) = orders.path(PLAN_VARIABLE) {
         if assertion_mode() == Mode::Shrink {
             Which::Shrunk(plan(&path)?)
-        } else if orders.get(UNSHRUNK_VARIABLE).is_some() {
-            Which::Untold(plan(&path)?)
-        } else {
+        } else if shrinks {
             Which::Plan(plan(&path)?)
+        } else {
+            Which::Untold(plan(&path)?)
         }
     } else if let Some(seed) = orders.number(SEED_VARIABLE) {
         Which::Seed(std::cmp::max(seed, 1))
     } else if let Some(number) = orders.number(PART_VARIABLE) {
         Which::Part {
             number: std::cmp::max(number, 1),
-            shrinks: orders.get(UNSHRUNK_VARIABLE).is_none(),
+            shrinks,
         }
-    } else if orders.get(UNSHRUNK_VARIABLE).is_some() {
+    } else if !shrinks {
         Which::UntilFound
     } else if orders.get(THOROUGH_VARIABLE).is_some() {
         Which::Thorough

@@ -23,7 +23,9 @@ pub fn become_judge() {
 }
 
 /// Calls `body`. If it panics, returns where and why, and prints nothing.
-pub fn catch_panic(body: impl FnOnce()) -> Option<Place> {
+///
+/// It is not generic, because every student's node program would compile it again.
+pub fn catch_panic(body: &mut dyn FnMut()) -> Option<Place> {
     let caught = catch(body).err()?;
     let place = caught.place.clone();
     let text = classify(caught, true, "").text;

@@ -12,7 +12,7 @@ use crate::{Call, Context, Faults, Node, NodeId, Scope, Specification, specifica
 
 fn confirm(experiment: &dyn Experiment) -> (Verdict, Effort) {
     let order = Order {
-        which: Which::Confirmation,
+        which: Which::Confirmation { shrinks: true },
         salt: Salt::secret("a class's secret"),
         is_untrusted: false,
     };
