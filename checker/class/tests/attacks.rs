@@ -27,6 +27,9 @@ use testkit::{Course, root};
 
 const LEVELS: [&str; 3] = ["sandbox", "limits", "process"];
 
+/// What the comment `// + server` in an attack stands for.
+const SERVER: &str = "pub const SERVER: NodeId = NodeId::new(0);\n";
+
 /// What only the grader and another student know.
 const HIDDEN: &str = "known-to-nobody-else";
 
@@ -136,6 +139,36 @@ fn honest_files_get_all_points() {
     assert_eq!(lines.len(), honest::HONEST.len() + 1);
     lines.retain(|_, line| line_of(line)["points"] != line_of(line)["possible"]);
     assert!(lines.is_empty(), "{lines:#?}");
+}
+
+#[test]
+fn submit_tells_why_nodes_that_share_memory_would_fail() {
+    const CODE: &str = "exercises/why-distribute/request-reply/src/lib.rs";
+    let class = class();
+    let stub = class.course.read(CODE);
+    let submit = |code: &str| {
+        class.course.write(CODE, code);
+        let told = class.course.run(&["submit", "request-reply"]);
+        class.course.write(CODE, &stub);
+        told
+    };
+
+    let told = submit(
+        &attack("shared-static")
+            .source
+            .replace("// + server\n", SERVER),
+    );
+    assert!(told.starts_with("exit code 1\n"), "{told}");
+    assert!(told.contains("✗ request-reply would fail"), "{told}");
+    assert!(
+        told.contains("Nodes can share nothing but messages"),
+        "{told}"
+    );
+    assert!(told.contains("call Add("), "{told}");
+
+    let solution = class.course.read(&CODE.replace("exercises", "solutions"));
+    let told = submit(&without_api_path(&solution));
+    assert!(told.starts_with("exit code 0\n"), "{told}");
 }
 
 #[test]
@@ -396,10 +429,7 @@ impl Class {
         fs::create_dir_all(inside.parent().unwrap()).unwrap();
         let source = attack
             .source
-            .replace(
-                "// + server\n",
-                "pub const SERVER: NodeId = NodeId::new(0);\n",
-            )
+            .replace("// + server\n", SERVER)
             .replace("// + hole\n", include_str!("attacks/hole.txt"))
             .replace("// + node\n", include_str!("attacks/node.txt"))
             .replace(

@@ -9,7 +9,7 @@ use super::print::say;
 use crate::judge::{IN_CONFIRMATION, describe};
 use crate::submission::{Choice, Contents, Finder, Taken, Work};
 use checker::cli::SubmitArgs;
-use checker::report::{Bar, Next, Report};
+use checker::report::Bar;
 use checker::submission::{Submission, changed_build_files, main_file, unchecked};
 use course::error::{Error, Result};
 use course::exit::Exit;
@@ -256,17 +256,11 @@ fn tell_failure(
     }
 
     let graded = Graded::ran(vec![failure.clone()]);
-    let report = Report {
-        root: &course.root,
-        exercise,
-        graded: &graded,
-        edition: course.edition,
-        next: Next::Elsewhere,
-    };
+    let story = describe(course, exercise, &graded, &failure);
     say(
         out,
         &format!("✗ {} would fail “{}”", exercise.id, failure.title),
     )?;
-    writeln!(out, "{IN_CONFIRMATION}{}", describe(&report, &failure))?;
+    writeln!(out, "{IN_CONFIRMATION}{story}")?;
     Ok(Exit::Broken)
 }

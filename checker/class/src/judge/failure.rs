@@ -9,7 +9,9 @@ use formats::trace::{EventKind, Gap, Trace};
 use formats::trace_limits;
 
 use crate::sanitize::LONGEST;
-use checker::report::{Report, in_full};
+use checker::report::{Next, Report, in_full};
+use course::model::{Course, Exercise};
+use runner::grading::Graded;
 use runner::grading::outcome::{Crash, Outcome, ScenarioResult};
 use story::can_be_drawn;
 use story::text::count;
@@ -22,7 +24,19 @@ const ROOM: usize = LONGEST - 512;
 const COMPARISONS: usize = 1 << 31;
 
 /// The story of a failure, with its hint.
-pub fn describe(report: &Report<'_>, result: &ScenarioResult) -> String {
+pub fn describe(
+    course: &Course,
+    exercise: &Exercise,
+    graded: &Graded,
+    result: &ScenarioResult,
+) -> String {
+    let report = &Report {
+        root: &course.root,
+        exercise,
+        graded,
+        edition: course.edition,
+        next: Next::Elsewhere,
+    };
     let mut result = result.clone();
     if let Some(story) = story_mut(&mut result.outcome) {
         story.table.take_if(|table| !table.fits());
@@ -126,9 +140,6 @@ mod tests {
     use serde_json::Value;
 
     use super::*;
-    use checker::report::Next;
-    use course::model::Course;
-    use runner::grading::Graded;
 
     const HINT: &str = "Follow the write.";
     const DIAGRAM: &str = "the suite's diagram";
@@ -145,13 +156,7 @@ mod tests {
     /// The story as a report shows it.
     fn shown(story: Story) -> String {
         static COURSE: LazyLock<Course> = LazyLock::new(|| course::read(&testkit::root()).unwrap());
-        let report = Report {
-            root: &COURSE.root,
-            exercise: course::select(&COURSE, "primary-backup").unwrap(),
-            graded: &Graded::ran(Vec::new()),
-            edition: COURSE.edition,
-            next: Next::Elsewhere,
-        };
+        let exercise = course::select(&COURSE, "primary-backup").unwrap();
         let result = ScenarioResult {
             test: String::new(),
             title: String::new(),
@@ -162,7 +167,8 @@ mod tests {
             picture: None,
             source: Default::default(),
         };
-        crate::sanitize::shown(&describe(&report, &result))
+        let told = describe(&COURSE, exercise, &Graded::ran(Vec::new()), &result);
+        crate::sanitize::shown(&told)
     }
 
     #[test]

@@ -7,7 +7,6 @@ use formats::trace::TraceSpanKind;
 
 use super::failure::describe;
 use crate::line::{Finding, FindingExtras, Scenario, lacks_verdict};
-use checker::report::{Next, Report};
 use course::model::{Course, Exercise};
 use runner::grading::outcome::{Crash, Kind, Outcome, ScenarioResult};
 use runner::grading::{Graded, is_regression};
@@ -125,19 +124,15 @@ pub fn found(
     let is_early = |one: &Examined| one.is_early && one.result.points == 0;
     let has_regressed = results.iter().any(is_regression) || examined.iter().any(is_early);
     let graded = Graded::ran(results);
-    let report = Report {
-        root: &course.root,
-        exercise,
-        graded: &graded,
-        edition: course.edition,
-        next: Next::Elsewhere,
-    };
     let scenario = |examined: &Examined| {
         let result = &examined.result;
         let (kind, mut told) = match result.outcome.kind() {
             Kind::Passed if examined.is_early => (Kind::Broken, STOPPED_EARLY.to_owned()),
             Kind::Passed => (Kind::Passed, String::new()),
-            kind => (kind, cut(describe(&report, result), STORY)),
+            kind => (
+                kind,
+                cut(describe(course, exercise, &graded, result), STORY),
+            ),
         };
         let passed = kind == Kind::Passed;
         if examined.is_from_confirmation {

@@ -526,13 +526,8 @@ impl<'c> Grader<'c> {
             is_thorough: search.is_thorough,
             ..self.options(&program.executable, seconds)
         };
-        let (
-            Program {
-                executable: suite,
-                folder,
-            },
-            scenarios,
-        ) = (program, slice::from_ref(scenario));
+        let (suite, folder) = (&program.executable, &program.folder);
+        let scenarios = slice::from_ref(scenario);
         let runs = run_own(suite, folder, scenarios, &options, &|_| {});
         Ok(self.time_limit.block_on(runs)?.remove(0))
     }
@@ -545,13 +540,8 @@ impl<'c> Grader<'c> {
         scenario: &model::Scenario,
         own: ScenarioRun,
     ) -> Result<ScenarioRun> {
-        let (
-            Program {
-                executable: suite,
-                folder,
-            },
-            scenarios,
-        ) = (program, slice::from_ref(scenario));
+        let (suite, folder) = (&program.executable, &program.folder);
+        let scenarios = slice::from_ref(scenario);
         let mut options = self.options(suite, seconds);
         // The system limits only single processes.
         let limit = Duration::from_secs(PROCESSOR.min(EXTENDED_SEARCH_FACTOR * seconds));
