@@ -114,8 +114,14 @@ fn newer_and_more_specific_changes_come_first() {
         let mut plan = budgeted(&changes, 1);
         plan.retain(|(_, reason)| *reason == Reason::Changed);
         assert_eq!(
-            BTreeSet::from_iter(&names(&plan)[..3]),
-            [&"course-files", &"stories/saga", &"verdicts/saga"].into()
+            BTreeSet::from_iter(&names(&plan)[..4]),
+            [
+                &"confirmation/saga",
+                &"course-files",
+                &"stories/saga",
+                &"verdicts/saga"
+            ]
+            .into()
         );
     }
 }
