@@ -26,7 +26,7 @@ pub(super) fn stem(result: &ScenarioResult) -> String {
     format!("{}{suffix}", result.test)
 }
 
-/// The path at which [`save`] puts the plan of a result.
+/// The path at which the plan of a result is saved.
 pub fn plan_of(root: &Path, exercise: &Exercise, result: &ScenarioResult) -> PathBuf {
     saved_plan(root, &exercise.id, &stem(result))
 }
