@@ -69,7 +69,7 @@ impl Lab {
 
     /// Bash in this folder. `$LAB` is the folder, and `$ENGINES` has the recipes.
     pub fn shell(&self, script: &str) -> Command {
-        let stand_ins = root().join("checker/class/tests/engines/stand-ins");
+        let stand_ins = root().join("checker/class/tests/recipes/stand-ins");
         let path = env::var("PATH").unwrap();
         let toolchain = env::var("RUSTUP_TOOLCHAIN").unwrap_or_default();
 
