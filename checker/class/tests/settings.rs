@@ -103,6 +103,29 @@ fn the_configured_linker_links_and_cannot_read_the_course() {
 }
 
 #[test]
+fn only_work_on_an_exercise_without_a_judge_stops_the_grading() {
+    let course = course("");
+    let allowance = "unconfirmed = [\"doubling\"]";
+    course
+        .replace("course.toml", allowance, "")
+        .write("secret", "a secret that is only used in this test")
+        .write(&format!("ada/{CODE}"), course.read(CODE))
+        .write("ben/notes.txt", "Nothing yet.");
+    let grade = |student| {
+        let options = ["--exercise", "doubling", "--course-secret", "secret"];
+        course.run(&[&["grade", "--one-student", student], &options[..]].concat())
+    };
+
+    let told = grade("ada");
+    assert!(told.starts_with("exit code 2\n"), "{told}");
+    assert!(told.contains(allowance), "{told}");
+    assert!(!course.path("grades/grades.jsonl").exists());
+
+    let told = grade("ben");
+    assert!(course.path("grades/grades.jsonl").exists(), "{told}");
+}
+
+#[test]
 fn a_change_of_the_target_is_noticed() {
     let folder = course("");
     let course = course::read(&folder.path("")).unwrap();

@@ -40,7 +40,7 @@ impl Grader<'_> {
         let build = |code: String| {
             let tree = scratch(self.course)?;
             let program = self
-                .build(task, &tree)
+                .build(task, &tree)?
                 .submission(&contract, Sources::single(&code))?;
             Ok(Control {
                 program,

@@ -11,7 +11,7 @@ mod scratch;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::slice;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use formats::cost_note::CostNote;
@@ -37,7 +37,7 @@ use runner::grading::{Launch, Options, ScenarioRun};
 use runner::stub::{stub_of, without_api_path};
 use sandbox::compile::{Build, Contract, Program, Sources, Stop, course_fault};
 use sandbox::confine::{Confinement, Level, Limits, Purpose, runtime, starters};
-use sandbox::confirmation::{Confirmation, Judge, Unconfirmable};
+use sandbox::confirmation::{Confirmation, Judge};
 use sandbox::machine;
 use sandbox::text::digest;
 use sandbox::time_limit::TimeLimit;
@@ -81,8 +81,8 @@ pub struct Task<'c> {
     pub material: Material,
     /// The fingerprint of the code that everyone was given. It does not count as copied.
     pub given: Vec<u32>,
-    /// What confirms a pass.
-    judge: std::result::Result<Judge, Unconfirmable>,
+    /// What confirms a pass, once it has been needed; `None` if the exercise cannot have one.
+    judge: OnceLock<Option<Judge>>,
     /// The scenarios that count for nobody. They may lack a verdict.
     dropped: Vec<String>,
     /// The designs that a student may have adopted.
@@ -112,11 +112,6 @@ struct Programs<'j> {
 }
 
 impl<'c> Task<'c> {
-    /// Why passes cannot be confirmed in this exercise, and what an author can change.
-    pub fn unconfirmable(&self) -> Option<&str> {
-        self.judge.as_ref().err().map(|reason| reason.0.as_str())
-    }
-
     /// The same, but a fault of these scenarios does not keep the others from getting a verdict.
     #[must_use]
     pub fn without<'d>(self, dropped: impl IntoIterator<Item = &'d str>) -> Task<'c> {
@@ -161,7 +156,7 @@ impl<'c> Grader<'c> {
         let material = self.toolchain.material(self.course, exercise)?;
         Ok(Task {
             exercise,
-            judge: Judge::of(self.course, &self.toolchain, exercise, &material)?,
+            judge: OnceLock::new(),
             material,
             given: similar::grams(&stub_of(self.course, exercise)?),
             dropped: Vec::new(),
@@ -169,6 +164,18 @@ impl<'c> Grader<'c> {
             contract: Mutex::default(),
             reaches: Mutex::default(),
         })
+    }
+
+    /// What confirms a pass in this exercise, if anything can.
+    ///
+    /// # Errors
+    /// If the machine fails to build it.
+    pub fn judge<'t>(&self, task: &'t Task<'_>) -> Result<Option<&'t Judge>> {
+        if let Some(judge) = task.judge.get() {
+            return Ok(judge.as_ref());
+        }
+        let judge = Judge::of(self.course, &self.toolchain, task.exercise, &task.material)?;
+        Ok(task.judge.get_or_init(|| judge.ok()).as_ref())
     }
 
     /// Everything that the finding will depend on.
@@ -337,17 +344,14 @@ impl<'c> Grader<'c> {
         work: &Work,
         trees: &[TempDir; 2],
     ) -> std::result::Result<Programs<'t>, Stop> {
-        let [for_suite, for_nodes] = trees.each_ref().map(|tree| {
-            let build = self.build(task, tree);
-            if is_optimized {
-                build.optimized()
-            } else {
-                build
-            }
-        });
+        let build = |tree| match is_optimized {
+            true => self.build(task, tree).map(Build::optimized),
+            false => self.build(task, tree),
+        };
+        let (for_suite, for_nodes) = (build(&trees[0])?, build(&trees[1])?);
 
         let suite = for_suite.submission(contract, work.sources())?;
-        let judge = task.judge.as_ref().ok();
+        let judge = self.judge(task)?;
         let confirmation = judge.map(|judge| judge.prepare(for_nodes, work.sources()));
         Ok(Programs {
             suite,
@@ -360,16 +364,16 @@ impl<'c> Grader<'c> {
         })
     }
 
-    fn build<'a>(&'a self, task: &'a Task<'_>, tree: &'a TempDir) -> Build<'a> {
-        Build::new(
+    fn build<'a>(&'a self, task: &'a Task<'_>, tree: &'a TempDir) -> Result<Build<'a>> {
+        let build = Build::new(
             &self.toolchain,
             task.exercise,
             &task.material,
             tree.path(),
             Some(self.level),
-        )
-        .confirmed(task.judge.is_ok())
-        .within(self.time_limit)
+        );
+        let is_confirmed = self.judge(task)?.is_some();
+        Ok(build.confirmed(is_confirmed).within(self.time_limit))
     }
 
     fn contract(&self, task: &Task<'_>) -> Result<Arc<Contract>> {
@@ -379,7 +383,7 @@ impl<'c> Grader<'c> {
         }
         let (tree, stub) = (scratch(self.course)?, stub_of(self.course, task.exercise)?);
         let contract = self
-            .build(task, &tree)
+            .build(task, &tree)?
             .contract(&stub)
             .map_err(course_fault)?;
         Ok(Arc::clone(known.insert(Arc::new(contract))))
@@ -495,7 +499,7 @@ impl<'c> Grader<'c> {
         let source = Inlined::read(task.exercise, file)?.source;
         let tree = scratch(self.course)?;
         let design = self
-            .build(task, &tree)
+            .build(task, &tree)?
             .submission(
                 &*self.contract(task)?,
                 Sources::single(&without_api_path(&source.text)),

@@ -30,7 +30,7 @@ impl Grader<'_> {
     ) -> Result<Vec<Sampled>> {
         let (contract, tree) = (self.contract(task)?, scratch(self.course)?);
         let program = match self
-            .build(task, &tree)
+            .build(task, &tree)?
             .submission(&contract, work.sources())
         {
             Ok(program) => program,

@@ -9,6 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use super::discover::{Class, Source};
 use super::keep::{forget_misplaced, keep_attempts};
 use super::reconcile::reconcile;
+use super::unconfirmed;
 use crate::commands::term::{Term, cell};
 use crate::gradebook::{self, Archive, Gradebook, Offer, Standing};
 use crate::judge::{Grader, Task};
@@ -19,8 +20,7 @@ use crate::sanitize::name;
 use crate::seal::Secret;
 use crate::written::Written;
 use checker::cli::GradeArgs;
-use course::error::{Error, Result};
-use course::model::Course;
+use course::error::Result;
 use runner::pool;
 use sandbox::time_limit::TimeLimit;
 use story::text::count;
@@ -90,7 +90,7 @@ pub fn judge<'c>(
             .task(exercise)?
             .without(decisions.dropped(&exercise.id)))
     })?;
-    refuse_unconfirmable(class.term.course, &tasks)?;
+    unconfirmed::refuse(&grader, &unconfirmed::handed_in(&class, &tasks), jobs)?;
 
     let bar = progress_bar(class.submissions.len() * tasks.len());
     let run = Run {
@@ -133,6 +133,8 @@ pub fn judge<'c>(
         notes.extend(withdrawal_notes(&line, &class.term));
     }
     bar.finish_and_clear();
+    // Points can also come from an earlier attempt, or from code that only looks like the stub.
+    unconfirmed::refuse(&grader, &unconfirmed::with_points(&offers, &tasks), jobs)?;
 
     Ok(Judged {
         class,
@@ -144,26 +146,6 @@ pub fn judge<'c>(
         secret,
         grader: Some((grader, tasks)),
     })
-}
-
-/// Fails if points could be forged in an exercise, unless the course allows that by name.
-fn refuse_unconfirmable(course: &Course, tasks: &[Task]) -> Result<()> {
-    let allowed = &course.grading.unconfirmed;
-    let unconfirmable = tasks.iter().filter(|task| task.unconfirmable().is_some());
-    let ids = unconfirmable.map(|task| &task.exercise.id);
-    let refused = Vec::from_iter(ids.filter(|id| !allowed.contains(id)).cloned());
-    let Some(first) = refused.first() else {
-        return Ok(());
-    };
-
-    Err(Error::Usage(format!(
-        "nobody was graded, because points could be forged in {}\n\
-         A pass there cannot be confirmed: `cargo checker verify {first}` says why.\n\
-         To grade it anyway, read the work that passes, and put this under `[grading]`\n\
-         in `course.toml`:\n    unconfirmed = {:?}",
-        refused.join(" and "),
-        [allowed.as_slice(), &refused].concat(),
-    )))
 }
 
 /// Takes results on this run's exercises out of the rows of students whose work they turn out not to be. Returns what the

@@ -13,6 +13,7 @@ mod merge;
 mod policy;
 mod publish;
 mod reconcile;
+mod unconfirmed;
 
 use std::io::{self, Write};
 
