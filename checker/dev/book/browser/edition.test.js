@@ -277,7 +277,9 @@ for (const { name: chapter } of folders(`${EDITION}/exercises`))
       // If time ran out, no single row decides.
       const rows = timeline?.rows.filter((row, _, all) => row["is-wrong"] || !all.some((other) => other["is-wrong"]));
       const series = detail.story.trace?.chart?.series.map(({ name }) => `${name} ┤`);
-      const deciding = series ?? rows?.map((row) => `${row.node} ${row.input.match(/^\w*/)}`) ?? diagram.slice(-1);
+      // A function's last row can be followed by its state, which the screen words differently.
+      const last = [...diagram.slice(-1), ...(detail.story.table?.rows.slice(-1).map(({ cells }) => cells.join(" ")) ?? [])];
+      const deciding = series ?? rows?.map((row) => `${row.node} ${row.input.match(/^\w*/)}`) ?? last;
       for (const screen of [small, large].map((screen) => screen.replace(/← \S+|\bon \S+'s/g, "").replace(/\s+/g, " "))) {
         // The headline of a single wrong answer replaces all but the last line.
         assert.ok([broken, broken.split("\n").at(-1)].some((text) => screen.includes(start(text))), small);
