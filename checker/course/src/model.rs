@@ -81,8 +81,6 @@ pub struct Route {
     pub summary: String,
     /// The ids of its exercises, in the order of the course. They include every exercise that one of them continues.
     pub exercises: Vec<String>,
-    /// Whether a chapter's opener replaces the lessons for the exercises that it introduces.
-    pub prefers_openers: bool,
 }
 
 /// One exercise.

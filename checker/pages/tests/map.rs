@@ -278,7 +278,8 @@ fn course_with_opener() -> Course {
     course
         .write(
             "book/src/basics/index.md",
-            "# Basics\n\nSee [this](doubts.md).\n\n**Exercise.** Solve [that](doubling.md).",
+            "# Basics\n\nSee [this](doubts.md).\n\n<!-- enough for: removed, quick -->\r\n\n\
+             **Exercise.** Solve [that](doubling.md).",
         )
         .write(
             "book/src/basics/doubts.md",
@@ -291,10 +292,7 @@ fn course_with_opener() -> Course {
 fn a_route_reads_an_opener_before_its_lessons_or_in_their_place() {
     let course = course_with_opener();
     let exercises = "exercises = [\"doubling\", \"doubts\"]";
-    add(
-        &course,
-        &[route("quick", &format!("openers = true\n{exercises}"))],
-    );
+    add(&course, &[route("quick", exercises)]);
 
     let outline = Outline::read(&course.path("")).unwrap();
     let reading = |id: &str| {

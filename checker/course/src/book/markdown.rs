@@ -18,6 +18,13 @@ pub fn events(text: &str) -> impl Iterator<Item = (Event<'_>, Range<usize>)> {
     Parser::new_ext(text, options).into_offset_iter()
 }
 
+/// The names in a comment such as `<!-- label: one, two -->`. `None` if `html` is anything else.
+pub(super) fn names_in_comment(html: &str, label: &str) -> Option<Vec<String>> {
+    let comment = html.trim().strip_prefix("<!--")?.strip_suffix("-->")?;
+    let names = comment.trim().strip_prefix(label)?.split(',');
+    Some(names.map(|name| name.trim().to_owned()).collect())
+}
+
 /// The top-level paragraphs, and all code and comments.
 pub fn paragraphs_and_code(text: &str) -> (Vec<Range<usize>>, Vec<Range<usize>>) {
     let (mut paragraphs, mut code, mut depth) = (Vec::new(), Vec::new(), 0usize);

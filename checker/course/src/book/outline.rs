@@ -8,7 +8,7 @@ use pulldown_cmark::{Event, Tag};
 use serde::{Deserialize, Serialize};
 
 use crate::book::links::{self, SUMMARY, read_pages};
-use crate::book::markdown::events;
+use crate::book::markdown::{events, names_in_comment};
 use crate::book::sections;
 use crate::diagnostics::problem::Problem;
 use crate::diagnostics::source::Source;
@@ -20,6 +20,8 @@ const PREREQUISITES: &str = "**Prerequisites.**";
 const ELECTIVE: &str = "**Elective.**";
 /// The start of the paragraph in which a chapter's opener links to the exercises that it introduces.
 const INTRODUCES: &str = "**Exercise.**";
+/// The start of the comment in which an opener names the routes on which it replaces the lessons.
+const ENOUGH_FOR: &str = "enough for:";
 /// The pace of a reader who also studies the drawings and answers the questions.
 const WORDS_PER_MINUTE: usize = 90;
 
@@ -50,6 +52,8 @@ pub struct Page {
     read_during: Vec<(String, u32)>,
     /// The paths of the exercises' pages that it introduces. `None` unless it is an opener.
     introduces: Option<Vec<String>>,
+    /// The ids of the routes that read nothing else before those exercises.
+    enough_for: Vec<String>,
     is_elective: bool,
 }
 
@@ -154,8 +158,8 @@ impl Outline {
 
     /// The pages that prepare for an exercise on a route. Each lesson comes after its chapter's opener.
     fn reading(&self, route: &Route, exercise: &Exercise) -> Vec<&Page> {
-        if route.prefers_openers
-            && let Some(opener) = self.introduction(exercise)
+        if let Some(opener) = self.introduction(exercise)
+            && opener.enough_for.contains(&route.id)
         {
             return vec![opener];
         }
@@ -263,6 +267,8 @@ fn pages(course: &Course, sources: &BTreeMap<String, Source>) -> Vec<Page> {
             None => (estimated(&source.text), Vec::new()),
         };
         let stated = stated(&source.text);
+        let introduces = introduces(&entry.path, source);
+        let enough_for = introduces.as_ref().and_then(|_| enough_for(source));
         pages.push(Page {
             title: entry.words(summary).to_owned(),
             minutes: stated.unwrap_or(minutes),
@@ -272,7 +278,8 @@ fn pages(course: &Course, sources: &BTreeMap<String, Source>) -> Vec<Page> {
             read_during: exercise.map_or(Vec::new(), |exercise| {
                 read_during(course, exercise, &entry.path, sources)
             }),
-            introduces: introduces(&entry.path, source),
+            introduces,
+            enough_for: enough_for.unwrap_or_default(),
             is_elective: exercise.is_some() && paragraph(source, ELECTIVE).is_some(),
             path: entry.path,
         });
@@ -309,6 +316,14 @@ fn introduces(path: &str, page: &Source) -> Option<Vec<String>> {
     let mut links = links::of_page(path, page);
     links.retain(|link| within.contains(&link.span.start));
     Some(links.into_iter().map(|link| link.path).collect())
+}
+
+/// The routes that an opener names in its comment.
+fn enough_for(opener: &Source) -> Option<Vec<String>> {
+    events(&opener.text).find_map(|(event, _)| match event {
+        Event::Html(html) | Event::InlineHtml(html) => names_in_comment(&html, ENOUGH_FOR),
+        _ => None,
+    })
 }
 
 /// The lessons that the page of an exercise sends its readers to, and so does the first guide that it links to.

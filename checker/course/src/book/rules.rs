@@ -14,7 +14,7 @@ use pulldown_cmark::{CowStr, Event, Tag, TagEnd};
 
 use super::contents::Entry;
 use super::links::PAGES;
-use super::markdown::{events, unique_anchor};
+use super::markdown::{events, names_in_comment, unique_anchor};
 use super::{folds, guides};
 use crate::model::{Course, Exercise};
 
@@ -125,7 +125,7 @@ fn of_page(page: &Entry, text: &str) -> Vec<Rule> {
             Event::Code(part) => words += &format!("`{part}`"),
             Event::SoftBreak | Event::HardBreak => words.push(' '),
             Event::InlineHtml(html) => {
-                let Some(assertions) = asserted(&html) else {
+                let Some(assertions) = names_in_comment(&html, "asserted:") else {
                     continue;
                 };
                 let before = words.trim_end();
@@ -149,12 +149,6 @@ fn of_page(page: &Entry, text: &str) -> Vec<Rule> {
         }
     }
     rules
-}
-
-fn asserted(html: &str) -> Option<Vec<String>> {
-    let comment = html.strip_prefix("<!--")?.strip_suffix("-->")?;
-    let names = comment.trim().strip_prefix("asserted:")?.split(',');
-    Some(names.map(|name| name.trim().to_owned()).collect())
 }
 
 fn last_sentence(words: &str) -> &str {

@@ -28,11 +28,6 @@ pub static ROUTE: Form = Form {
             "The ids of its exercises. They are taken in the order of the course, along with any exercise that they \
              continue. Default: all exercises.",
         ),
-        optional(
-            "openers",
-            Value::Flag,
-            "Whether a chapter's opener replaces the lessons for the exercises that it introduces. Default: false.",
-        ),
     ],
 };
 
@@ -46,8 +41,6 @@ pub struct RouteManifest {
     pub summary: String,
     /// The exercises that it lists; `None` stands for all.
     pub exercises: Option<Vec<At<String>>>,
-    /// Whether an opener replaces the lessons for the exercises that it introduces.
-    pub prefers_openers: bool,
     /// The position of its header, or of all of it if it is written in braces.
     pub span: Range<usize>,
 }
@@ -83,12 +76,10 @@ fn route(table: &Table, known: Option<&[&str]>) -> Option<RouteManifest> {
     if let Some((listed, known)) = exercises.as_ref().zip(known) {
         check_listed(table, listed, known);
     }
-    let openers = table.optional_flag("openers");
     Some(RouteManifest {
         id: id?,
         title: title?.0,
         summary: summary?.0,
-        prefers_openers: openers.is_some_and(|(flag, _)| flag),
         span: table.span(),
         exercises,
     })
@@ -136,7 +127,6 @@ impl RouteManifest {
             title: self.title,
             summary: self.summary,
             exercises,
-            prefers_openers: self.prefers_openers,
         }
     }
 }

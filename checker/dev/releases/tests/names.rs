@@ -3,7 +3,8 @@
 use std::fs;
 
 use course::book::links::PAGES;
-use releases::{GRADING_SINCE, RELEASES, files, released, root, today};
+use releases::{GRADING_SINCE, LAST_RELEASE, RELEASES, files, released, root, show, today};
+use serde_json::Value;
 
 #[test]
 fn every_list_of_releases_has_the_same_versions() {
@@ -23,6 +24,31 @@ fn every_list_of_releases_has_the_same_versions() {
             text("CHANGELOG.md").contains(&entry),
             "the changelog lacks {entry}"
         );
+    }
+}
+
+/// Its `update` parses the newer file to repeat a `rename` or a `remove`, and stops at an unknown key.
+#[test]
+fn the_last_release_knows_every_key_of_the_course_file() {
+    let schema = show(LAST_RELEASE, "checker/schemas/course.json");
+    let schema: Value = serde_json::from_str(&schema).unwrap();
+    let text = fs::read_to_string(root().join("course.toml")).unwrap();
+    let course: toml_edit::DocumentMut = text.parse().unwrap();
+
+    assert_keys_are_known(course.as_table(), &schema);
+}
+
+fn assert_keys_are_known(table: &toml_edit::Table, schema: &Value) {
+    for (key, item) in table {
+        let schema = &schema["properties"][key];
+        assert!(schema.is_object(), "the last release rejects `{key}`");
+
+        if let Some(table) = item.as_table() {
+            assert_keys_are_known(table, schema);
+        }
+        for table in item.as_array_of_tables().into_iter().flatten() {
+            assert_keys_are_known(table, &schema["items"]);
+        }
     }
 }
 
