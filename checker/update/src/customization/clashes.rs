@@ -184,7 +184,8 @@ impl Search<'_> {
         let new = tables(&self.known.new.text(COURSE_FILE)?, "route");
 
         let added = own.into_iter().filter(|(id, _)| !shipped.contains_key(id));
-        let clashing = added.filter(|(id, own)| new.get(id).is_some_and(|new| !is_same(own, new)));
+        let clashing =
+            added.filter(|(id, own)| new.get(id).is_some_and(|new| !is_same_route(own, new)));
         Some(clashing.map(|(id, _)| Clash::Route(id)).collect())
     }
 
@@ -226,6 +227,13 @@ impl Search<'_> {
         }
         clashes
     }
+}
+
+/// Whether two routes with one id are forms of the same route. A copy from between two releases has
+/// routes of ours that no outline lists, and a rename or a removal may have changed their exercises.
+fn is_same_route(own: &Item, new: &Item) -> bool {
+    let [own, new] = [own, new].map(|route| route.get("summary").and_then(Item::as_str));
+    own == new
 }
 
 fn manifest(place: &Place) -> String {

@@ -78,7 +78,7 @@ fn every_name_that_both_have_added_stops_the_update_until_it_is_changed() {
             folder.replace(SUMMARY, "[history]", &format!("[{kind}]"));
             folder.append(
                 "course.toml",
-                &route("short", &["chain", &format!("{kind}-log")]),
+                &route("short", &["chain", &format!("{kind}-log")]).replace("B.", kind),
             );
             folder.append(
                 &format!("exercises/{chapter}/quiz.toml"),
@@ -144,6 +144,25 @@ fn a_zip_from_between_two_releases_takes_a_page_that_was_retitled_since() {
     assert_eq!(instructor.read(page), upstream.read(page));
     let backup = format!(".faultline/backups/update-1/{page}");
     assert_eq!(instructor.read(&backup), before);
+}
+
+#[test]
+#[ignore = "needs git and the project's history"]
+fn a_zip_from_between_two_releases_takes_a_route_that_both_have_changed_since() {
+    let (_scratch, upstream, instructor) = copies(LAST_RELEASE, Copy::Zip);
+    instructor.append("course.toml", &route("short", &["ask-again", "saga"]));
+    instructor.author("rename saga trips");
+    upstream.append(
+        "course.toml",
+        &route("short", &["ask-again", "saga", "outbox"]),
+    );
+    upstream.commit();
+
+    let (code, text) = instructor.update(&upstream, Updater::Today);
+    assert_eq!(code, 0, "{text}");
+    let routes = instructor.course().routes;
+    let short = routes.iter().find(|it| it.id == "short").unwrap();
+    assert_eq!(short.exercises, ["ask-again", "outbox", "trips"]);
 }
 
 #[test]
