@@ -168,6 +168,22 @@ fn an_exercise_moves_to_another_chapter_and_back() {
 }
 
 #[test]
+fn a_comment_that_reveals_an_exercise_follows_its_name() {
+    let course = course();
+    let comments = |id: &str| {
+        format!(
+            "<!-- reveals: doubts, {id} (doubling is shown) -->\n\
+             // reveals: {id}\n\
+             This reveals: doubling is easy.\n"
+        )
+    };
+    course.write("notes.txt", comments("doubling"));
+
+    course.run(&["rename", "doubling", "twice"]);
+    assert_eq!(course.read("notes.txt"), comments("twice"));
+}
+
+#[test]
 fn a_chapter_is_renamed_and_back() {
     let course = course();
     let told = course.run(&["rename", "basics", "first-steps"]);

@@ -173,6 +173,7 @@ fn changes(plan: &Plan, what: &str, out: &mut dyn Write) -> Result<()> {
             Kind::Command => "command",
             Kind::Package => "package or crate name",
             Kind::Table => "table cell",
+            Kind::Reveals => "`reveals:` comment",
             Kind::Mention => "mention",
         };
         let files = count(files.len() as u64, "file");

@@ -44,7 +44,7 @@ pub fn cut(file: &str, text: &str, found: &Found) -> Option<Edit> {
                 _ => Some((link, text[words].to_owned())),
             }
         }
-        Kind::Command | Kind::Package | Kind::Mention => None,
+        Kind::Command | Kind::Package | Kind::Reveals | Kind::Mention => None,
     }
 }
 

@@ -14,6 +14,7 @@ mod order;
 mod plan;
 mod progress;
 mod references;
+pub mod reveals;
 mod rewrite;
 mod routes;
 mod selection;

@@ -8,6 +8,7 @@ use std::path::Path;
 
 use super::change::{Change, Name};
 use super::edits::line_around;
+use super::reveals;
 use course::rust_source::modules::{joined, relative};
 
 /// A place that names something that changes.
@@ -40,6 +41,8 @@ pub enum Kind {
     Package,
     /// A cell of a table with nothing but ids of exercises.
     Table,
+    /// An id in a `reveals:` comment.
+    Reveals,
     /// Any other use of the name, which may be prose.
     Mention,
 }
@@ -190,6 +193,7 @@ fn word_at(change: &Change, file: &str, text: &str, span: Range<usize>) -> Optio
             }
             // A project is named after the package of its first milestone.
             true if file.ends_with("exercise.toml") && is_value(before, "project") => Kind::Package,
+            true if is_revealed(text, span.start) => Kind::Reveals,
             true if is_cell(change, file, text, span.start) => Kind::Table,
             false if opens(before, "quiz") => Kind::Directive,
             _ if is_argument(before) => Kind::Command,
@@ -259,6 +263,12 @@ fn is_argument(before: &str) -> bool {
             && words.len() < LONGEST
             && words.chars().all(is_plain)
     })
+}
+
+/// Whether the place is among the ids of a `reveals:` comment.
+fn is_revealed(text: &str, at: usize) -> bool {
+    let line = line_around(text, at);
+    reveals::list(&text[line.clone()]).is_some_and(|ids| ids.contains(&(at - line.start)))
 }
 
 /// Whether the place is in a cell that lists exercises, in a table outside the book.

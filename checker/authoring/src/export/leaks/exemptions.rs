@@ -2,10 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-const KEYWORD: &str = "reveals:";
-const COMMENT_STARTS: [&str; 4] = ["<!--", "//", "/*", "#"];
+use newer_course::rename::reveals::{self, KEYWORD};
 
-/// A comment like `<!-- reveals: paxos, raft-log -->`.
+/// What one such comment allows.
 pub struct Exemption {
     pub exercises: Vec<String>,
     /// The lines that it covers, counted from one.
@@ -42,14 +41,7 @@ pub fn comment(name: &str, exercise: &str) -> String {
 }
 
 fn exercises(line: &str) -> Option<Vec<String>> {
-    let (before, after) = line.split_once(KEYWORD)?;
-    let mut starts = COMMENT_STARTS.iter();
-    if !starts.any(|start| before.trim_end().ends_with(start)) {
-        return None;
-    }
-
-    // A reason can follow in parentheses.
-    let list = after.split("-->").next()?.split('(').next()?;
+    let list = &line[reveals::list(line)?];
     let ids = list.split(|sign: char| !sign.is_alphanumeric() && sign != '-');
     Some(ids.map(str::to_owned).collect())
 }
