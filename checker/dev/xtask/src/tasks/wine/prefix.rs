@@ -31,6 +31,9 @@ source.vendored.directory = 'C:\vendor'
 net.offline = true
 "#;
 
+/// The oldest Rust that builds the course.
+const RUST_VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
+
 /// The seconds after which a command counts as stuck. The first build is the longest one.
 const TIMEOUT: &str = "1800";
 
@@ -49,11 +52,11 @@ impl<'a> Prefix<'a> {
         };
         prefix.run_detached(&["wineserver", "--persistent"])?;
         prefix.run_detached(&["wineboot"])?;
-        // It is written last.
-        let cargo_settings = prefix.drive().join("cargo/config.toml");
-        if !cargo_settings.exists() {
+        let installed = prefix.folder.join(format!("has-rust-{RUST_VERSION}"));
+        if !installed.exists() {
             prefix.install()?;
-            shell.write_file(cargo_settings, CARGO_SETTINGS)?;
+            shell.write_file(prefix.drive().join("cargo/config.toml"), CARGO_SETTINGS)?;
+            shell.write_file(installed, "")?;
         }
         let vendor = prefix.drive().join("vendor");
         let vendor = cmd!(shell, "cargo vendor --quiet --locked {vendor}");
@@ -102,10 +105,10 @@ impl<'a> Prefix<'a> {
         shell.remove_path(&packages)?;
         let download = cmd!(
             shell,
-            "micromamba create --yes --prefix {packages} --channel conda-forge --platform win-64 rust"
+            "micromamba create --yes --prefix {packages} --channel conda-forge --platform win-64 rust>={RUST_VERSION}"
         );
-        let reason = "micromamba cannot install Rust for Windows here";
-        ensure!(succeeds(download), Skipped(reason.to_owned()));
+        let reason = format!("micromamba cannot install Rust {RUST_VERSION} for Windows here");
+        ensure!(succeeds(download), Skipped(reason));
         shell.remove_path(drive.join("rust"))?;
         fs::rename(packages.join("Library"), drive.join("rust"))?;
 
